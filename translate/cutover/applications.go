@@ -37,7 +37,7 @@ func (r *route) checkApplications(
 			"To leave them running, add --consumers-only.")
 	}
 	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
-	shared := sharedTopicsObstacle(view.sharedWithOthers(moving, r.isUnaffected), ready, r.wave.HasWritten())
+	shared := sharedTopicsObstacle(view.sharedWithOthers(moving, r.isUnaffected), ready, r.history.HasWritten(r.wave))
 	return slices.Concat(obstacles, shared, unsubscribed), err
 }
 

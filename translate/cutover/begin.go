@@ -28,7 +28,7 @@ func (r *runner) beginOrContinue(ctx context.Context) error {
 
 	if r.needsCheck() {
 		err := r.begin(ctx)
-		if errors.Is(err, errNoGroupLeft) && r.wave.HasWritten() {
+		if errors.Is(err, errNoGroupLeft) && r.history.HasWritten(r.wave) {
 			return r.alreadyMovedError()
 		}
 		return err

@@ -30,7 +30,7 @@ func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 	if run.Drill != NoDrill {
 		return run.findDrillWave(w, waves)
 	}
-	if err := run.reconcileSelection(w); err != nil {
+	if err := run.reconcileSelection(w, history.New(run.Store, waves, mm2.ParseFlowID(w.Flow))); err != nil {
 		return nil, err
 	}
 	if run.isSourceLost() {
@@ -47,7 +47,7 @@ func (run *Run) newWave(others []*history.Wave) (*history.Wave, error) {
 			"mm2doctor translate --allow-rewind --apply rewinds the standby",
 			run.Store.Dir, run.Name)
 	}
-	if run.Planning.Reverse && !slices.ContainsFunc(others, (*history.Wave).HasWritten) {
+	if run.Planning.Reverse && !history.HasAnyWritten(others) {
 		return nil, refuseRun("--reverse moves groups back, but %s records no earlier move; "+
 			"name the directory of that move with --dir, or use translate --reverse", run.Store.Dir)
 	}
@@ -60,14 +60,14 @@ func (run *Run) newWave(others []*history.Wave) (*history.Wave, error) {
 // reconcileSelection applies the run's --group and --topic flags to an existing wave. They replace the selection of a
 // wave that is still unused, or of the one that failovers reuse. In a failback, they may add topics to replicate back.
 // Any other change is an error.
-func (run *Run) reconcileSelection(w *history.Wave) error {
-	isUnused := !w.HasWritten() && !w.LastMove().IsPending()
-	isFailback := w.IsTurnedBackBy(run.Planning.Reverse) && !run.isSourceLost()
+func (run *Run) reconcileSelection(w *history.Wave, h *history.History) error {
+	isUnused := !h.HasWritten(w) && !w.LastMove().IsPending()
+	isFailback := h.IsTurnedBackBy(w, run.Planning.Reverse) && !run.isSourceLost()
 	switch {
 	case run.Selection.Equal(w.Selection):
 	case w.IsReusable() && run.isSourceLost():
 		w.Selection, run.hasNewSelection = run.Selection, true
-	case !w.HasWritten() && w.LastMove().IsDrill(): // a drill of some groups must not narrow the real move
+	case !h.HasWritten(w) && h.EndsWithDrill(w): // a drill of some groups must not narrow the real move
 		w.Selection = run.Selection
 	case run.Selection.IsEmpty(): // the wave keeps its own
 	case isUnused:

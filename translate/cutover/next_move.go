@@ -24,9 +24,10 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 
 	// Continue a move that has yet to write its offsets, with the groups for which it is still the pending move.
 	if r.move != nil && r.move.IsPending() {
+		mayLeaveOut, isExcluded := r.hasNewSelection && !r.move.HasBegunToWrite(), matchAnyOf(r.wave.Selection.ExcludedGroups)
 		r.ownGroups = slices.DeleteFunc(r.move.GroupIDs(), func(id string) bool {
 			pending, _ := r.history.PendingMove(id)
-			return pending.Move != r.move
+			return pending.Move != r.move || mayLeaveOut && isExcluded(id)
 		})
 		return false, nil
 	}
@@ -37,7 +38,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		r.accepted = nil
 		return false, nil
 	}
-	if !r.wave.HasWritten() {
+	if !r.history.HasWritten(r.wave) {
 		return false, nil
 	}
 
@@ -91,7 +92,7 @@ func (r *runner) recordChangedOffsets(ctx context.Context) ([]string, error) {
 func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed bool, _ error) {
 	var arrived []string
 	isExcluded := matchAnyOf(r.wave.Selection.ExcludedGroups)
-	for _, id := range r.wave.GroupIDs() {
+	for _, id := range r.history.GroupsOf(r.wave) {
 		last, hasMoved := r.history.LastArrival(id)
 		switch {
 		case isExcluded(id) && r.isSourceLost():
@@ -149,7 +150,7 @@ func (r *runner) recordLateCommits(groups []string, source *sighting) error {
 
 // alreadyMovedError returns the error for a run whose wave is already on the target, with advice on moving it back.
 func (r *runner) alreadyMovedError() error {
-	if last := r.wave.LastMove(); len(r.wave.GroupIDs()) == 0 {
+	if last := r.wave.LastMove(); len(r.history.GroupsOf(r.wave)) == 0 {
 		return refusef("wave %s has moved only producers, to %q; nothing was written. They go "+
 			"back together with their consumers, and mm2doctor cutover status shows how", r.wave.Name, last.To.Alias)
 	}

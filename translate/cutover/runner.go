@@ -72,7 +72,7 @@ func (run *Run) moveToContinue(w *history.Wave, waves []*history.Wave) *history.
 // hasWaveArrived reports whether all groups of the wave have left the source, and no move is left to continue.
 func (r *runner) hasWaveArrived() bool {
 	isOnSource := func(id string) bool { return r.history.Location(id) == r.fromInfo.Alias }
-	return r.move == nil && r.wave.HasWritten() && !slices.ContainsFunc(r.wave.GroupIDs(), isOnSource)
+	return r.move == nil && r.history.HasWritten(r.wave) && !slices.ContainsFunc(r.history.GroupsOf(r.wave), isOnSource)
 }
 
 // recallCheck restores what the readiness check of a continued move had found.

@@ -27,7 +27,7 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 	var topics []string
 	// A wave that has moved before keeps its groups. A new failover evaluates the flags again, because it may reuse
 	// the wave of an earlier failover.
-	selectsAnew := (!r.wave.HasWritten() || r.isSourceLost()) && !r.movesAgain
+	selectsAnew := (!r.history.HasWritten(r.wave) || r.isSourceLost()) && !r.movesAgain
 	if selectsAnew {
 		following := r.followingTopics()
 		if r.isSourceLost() {
@@ -89,7 +89,7 @@ func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 	// is a failover with other groups to move.
 	onSource := filter(set.Groups, isOnSource)
 	elsewhere := without(set.Groups, onSource)
-	maySkipOthers := r.wave.HasWritten() || r.isSourceLost() && len(onSource) > 0
+	maySkipOthers := r.history.HasWritten(r.wave) || r.isSourceLost() && len(onSource) > 0
 	switch {
 	case len(elsewhere) == 0:
 		return set, nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -115,7 +116,8 @@ func (s Store) ConfirmMoves(wave string, now time.Time) error {
 	if err != nil {
 		return problem.Usagef("%s: %v; restore the file", s.WavePath(wave), err)
 	}
-	if !w.HasWritten() {
+	waves, _ := s.Waves() // without the others, a move that one of them calls a drill counts as made
+	if !New(s, append(waves, w), mm2.ParseFlowID(w.Flow)).HasWritten(w) {
 		return problem.Errorf(problem.WriteRefused, "wave %s has moved no group, so there is nothing to confirm; "+
 			"mm2doctor cutover status shows all waves", wave)
 	}

@@ -32,10 +32,11 @@ func (s Store) FailoverRecord(e Entry) *statefile.State {
 func (s Store) DeploymentOfLastFailover(isSelected func(mm2.FlowID) bool) *saved.Deployment {
 	waves, _ := s.Waves() // a command that needs the waves reads them again, and reports the error
 	var last Entry
+	drills := calledDrillsIn(waves)
 	for _, e := range entriesOf(waves) {
 		hasTakenEffect := e.IsWritten() || e.IsPending() && e.IsFailover()
 		isLatest := last.Move == nil || e.Times.Checked.After(last.Times.Checked)
-		if hasTakenEffect && !e.IsDrill() && isLatest && isSelected(mm2.ParseFlowID(e.Wave.Flow)) {
+		if hasTakenEffect && !drills.kindOf(e).IsDrill() && isLatest && isSelected(mm2.ParseFlowID(e.Wave.Flow)) {
 			last = e
 		}
 	}

@@ -60,7 +60,7 @@ func (g GroupStatus) NeedsAttention() bool {
 // waves is listed once, with the wave that decides its status.
 func (h *History) RecordedStatus() (groups []GroupStatus) {
 	for _, w := range h.Waves {
-		ids := w.GroupIDs()
+		ids := h.GroupsOf(w)
 		for id, drill := range h.drills {
 			if drill.Wave == w {
 				ids = append(ids, id)

@@ -31,7 +31,7 @@ type History struct {
 	lastWrite  time.Time                   // of any move or drill
 	stopped    map[string]bool             // the waves with a pending move that no process runs; only Reader.Between knows them
 
-	calledDrills []MoveID // the moves that the operator has called drills after they were made
+	calledDrills calledDrills
 
 	store Store
 	plans map[*Move]*StoredPlan // read from the store on first use
@@ -66,10 +66,7 @@ func New(store Store, all []*Wave, id mm2.FlowID, assumedDrills ...MoveID) *Hist
 
 	written := slices.DeleteFunc(entriesOf(h.Waves), func(e Entry) bool { return !e.IsWritten() })
 	slices.SortStableFunc(written, func(a, b Entry) int { return a.Times.Written.Compare(b.Times.Written) })
-	h.calledDrills = slices.Clone(assumedDrills)
-	for _, e := range written {
-		h.calledDrills = append(h.calledDrills, e.EarlierDrills...)
-	}
+	h.calledDrills = append(calledDrillsIn(h.Waves), assumedDrills...)
 	for _, e := range written {
 		h.lastWrite = e.Times.Written
 		if kind := h.KindOf(e); kind.IsDrill() {

@@ -31,8 +31,23 @@ func (m *Move) Kind() MoveKind {
 
 // KindOf returns the kind as which a move counts now. One that the operator has since called a drill counts as the start
 // of a drill, whatever it was made as: test consumers have run from its offsets.
-func (h *History) KindOf(e Entry) MoveKind {
-	if e.IsWritten() && slices.Contains(h.calledDrills, e.ID()) {
+func (h *History) KindOf(e Entry) MoveKind { return h.calledDrills.kindOf(e) }
+
+// calledDrills are the moves that the operator has called drills after they were made.
+type calledDrills []MoveID
+
+// calledDrillsIn needs all waves, since the move that calls another a drill may be in any of them.
+func calledDrillsIn(waves []*Wave) (drills calledDrills) {
+	for _, e := range entriesOf(waves) {
+		if e.IsWritten() {
+			drills = append(drills, e.EarlierDrills...)
+		}
+	}
+	return drills
+}
+
+func (drills calledDrills) kindOf(e Entry) MoveKind {
+	if e.IsWritten() && slices.Contains(drills, e.ID()) {
 		return DrillStart
 	}
 	return e.Kind()

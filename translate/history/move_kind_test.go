@@ -1,11 +1,15 @@
 package history
 
 import (
+	"errors"
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // moveOfKind returns a move of the group billing from a to b, written in the given hour.
@@ -76,5 +80,33 @@ func TestMoveThatWasCalledADrillCountsAsOne(t *testing.T) {
 				t.Errorf("came by failover: %v, is in a drill: %v", h.CameByFailover("billing"), h.IsInDrill("billing"))
 			}
 		})
+	}
+}
+
+func TestFailoverThatWasADrillLeavesNoTrace(t *testing.T) {
+	store := Store{Dir: t.TempDir()}
+	failover, end := moveOfKind(Failover, 1), moveOfKind(DrillEnd, 2)
+	failover.Offsets, end.Offsets = &Offsets{Duplicates: 7}, &Offsets{}
+	first := &Wave{SchemaVersion: WaveFormat, Command: "cutover", Name: "first", Flow: "a->b", Moves: []*Move{failover}}
+	later := &Wave{SchemaVersion: WaveFormat, Command: "cutover", Name: "later", Flow: "a->b", Moves: []*Move{end}}
+	if err := store.SaveFailoverRecord(first, &statefile.State{Facts: statefile.Facts{Deployment: &saved.Deployment{}}}); err != nil {
+		t.Fatal(err)
+	}
+	describe := func() string {
+		waves := []*Wave{first, later}
+		if err := errors.Join(store.Save(first), store.Save(later)); err != nil {
+			t.Fatal(err)
+		}
+		h := New(store, waves, mm2.FlowID{Source: "a", Target: "b"})
+		_, moves := Total(waves[:1], waves...)
+		hasDeployment := store.DeploymentOfLastFailover(func(mm2.FlowID) bool { return true }) != nil
+		return fmt.Sprint(h.HasWritten(first), HasAnyWritten(waves), h.IsTurnedBackBy(first, true), h.GroupsOf(first), moves, hasDeployment)
+	}
+	if got := describe(); got != "true true true [billing] 1 true" {
+		t.Errorf("as a failover: %s", got)
+	}
+	end.EarlierDrills = []MoveID{{Wave: "first", Number: 1}}
+	if got := describe(); got != "false false false [] 0 false" {
+		t.Errorf("as a drill: %s", got)
 	}
 }

@@ -73,14 +73,15 @@ func (o *Offsets) Add(other *Offsets) {
 	}
 }
 
-// Total adds up the Offsets of all moves that have written their offsets and were not rolled back, and counts those
-// moves. It returns nil and 0 if there are none.
-func Total(waves []*Wave) (sum *Offsets, moves int) {
+// Total adds up the Offsets of the waves' moves that have written their offsets, and were neither drills nor rolled back.
+// It counts those moves, and returns nil and 0 if there are none. One of the others may have called such a move a drill.
+func Total(waves []*Wave, others ...*Wave) (sum *Offsets, moves int) {
 	const separator = ", and " // as plan.FormatAssumptions joins them
 	sum = &Offsets{}
 	var assumptions []string
+	drills := append(calledDrillsIn(waves), calledDrillsIn(others)...)
 	for _, e := range entriesOf(waves) {
-		if !e.IsWritten() || e.IsRolledBack() || e.IsDrill() {
+		if !e.IsWritten() || e.IsRolledBack() || drills.kindOf(e).IsDrill() {
 			continue
 		}
 		moves++

@@ -52,7 +52,7 @@ func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 		note = fmt.Sprintf("the history in %q stays as it was last read: %v", r.Store.Dir, err)
 	case err != nil:
 		note = fmt.Sprintf("the history in %q is not used: %v", r.Store.Dir, err)
-	case !isUsed && r.IsArgument && slices.ContainsFunc(r.waves, (*Wave).HasWritten):
+	case !isUsed && r.IsArgument && HasAnyWritten(r.waves):
 		note = fmt.Sprintf("no wave in %q has moved a group between these clusters", r.Store.Dir)
 	}
 	if note != "" && r.lastNote == "" {

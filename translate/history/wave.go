@@ -31,26 +31,42 @@ type Wave struct {
 // LastMove returns the wave's latest move. A stored wave has at least one.
 func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
 
-// HasWritten reports whether any move of the wave, other than a drill, has written its offsets.
-func (w *Wave) HasWritten() bool {
-	return slices.ContainsFunc(w.Moves, func(m *Move) bool { return m.IsWritten() && !m.IsDrill() })
+// realMovesOf returns the moves of a wave that were no drills, oldest first.
+func (h *History) realMovesOf(w *Wave) []Entry {
+	return slices.DeleteFunc(entriesOf([]*Wave{w}), func(e Entry) bool { return h.KindOf(e).IsDrill() })
 }
 
-// IsTurnedBackBy reports whether a move in this direction goes against the last one that has written its offsets.
-func (w *Wave) IsTurnedBackBy(isReverse bool) bool {
-	for _, m := range slices.Backward(w.Moves) {
-		if m.IsWritten() && !m.IsDrill() {
-			return m.IsReverse != isReverse
+// HasWritten reports whether any move of a wave, other than a drill, has written its offsets.
+func (h *History) HasWritten(w *Wave) bool {
+	return slices.ContainsFunc(h.realMovesOf(w), Entry.IsWritten)
+}
+
+// HasAnyWritten is History.HasWritten for all waves, between whichever clusters.
+func HasAnyWritten(waves []*Wave) bool {
+	drills := calledDrillsIn(waves)
+	return slices.ContainsFunc(entriesOf(waves), func(e Entry) bool { return e.IsWritten() && !drills.kindOf(e).IsDrill() })
+}
+
+// EndsWithDrill reports whether a wave's last move counts as a drill.
+func (h *History) EndsWithDrill(w *Wave) bool {
+	return h.KindOf(Entry{Move: w.LastMove(), Wave: w, Number: len(w.Moves)}).IsDrill()
+}
+
+// IsTurnedBackBy reports whether a move in this direction goes against the wave's last one that has written its offsets.
+func (h *History) IsTurnedBackBy(w *Wave, isReverse bool) bool {
+	for _, e := range slices.Backward(h.realMovesOf(w)) {
+		if e.IsWritten() {
+			return e.IsReverse != isReverse
 		}
 	}
 	return false
 }
 
-// GroupIDs returns the groups of all moves that were neither abandoned nor drills, sorted.
-func (w *Wave) GroupIDs() (ids []string) {
-	for _, m := range w.Moves {
-		if !m.IsGivenUp() && !m.IsDrill() {
-			ids = append(ids, m.GroupIDs()...)
+// GroupsOf returns the groups of a wave's moves that were neither abandoned nor drills, sorted.
+func (h *History) GroupsOf(w *Wave) (ids []string) {
+	for _, e := range h.realMovesOf(w) {
+		if !e.IsGivenUp() {
+			ids = append(ids, e.GroupIDs()...)
 		}
 	}
 	return sorted.Set(ids)

@@ -30,5 +30,5 @@ func (o *cutoverRunOptions) takeDrillStep(wave string) cutover.DrillStep {
 func (o *cutoverRunOptions) hasGuestsOf(w *history.Wave) bool {
 	waves, _ := o.History.Store.Waves()
 	h := history.New(o.History.Store, waves, mm2.ParseFlowID(w.Flow))
-	return slices.ContainsFunc(w.GroupIDs(), func(id string) bool { return h.Location(id) != h.Origin(id) })
+	return slices.ContainsFunc(h.GroupsOf(w), func(id string) bool { return h.Location(id) != h.Origin(id) })
 }

@@ -128,7 +128,7 @@ func (r *Report) WriteSummary(w io.Writer, o Options) error {
 
 // totalField sums up all moves, or is empty if there is only one.
 func (r *Report) totalField() layout.Field {
-	sum, moves := history.Total(r.Waves)
+	sum, moves := history.Total(r.Waves, r.AllWaves...)
 	if moves < 2 {
 		return layout.Field{}
 	}
