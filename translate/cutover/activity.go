@@ -68,6 +68,7 @@ type activityLog struct {
 	groupsAreProducers bool
 
 	last       *observation
+	hadMembers []string             // the groups with members on the source at the observation before the last
 	grew       map[string]time.Time // when each source topic last grew
 	targetGrew map[string]time.Time // when each target topic last grew
 	committed  map[string]time.Time // when each group last committed on the source without having members
@@ -90,7 +91,8 @@ func newActivityLog(quiet time.Duration, ignoresTargetWrites bool) *activityLog 
 // grow from o.from.withTransaction.
 func (l *activityLog) add(o *observation) (isStill bool) {
 	before := cmp.Or(l.last, &observation{})
-	l.last = o
+	hadMembers := slices.Concat(l.hadMembers, before.from.runningGroups())
+	l.last, l.hadMembers = o, before.from.runningGroups()
 	o.from.withTransaction = withoutLive(o.from.withTransaction, l.liveOnSource)
 	isStill = !before.time.IsZero() && len(o.from.withTransaction) == 0 && len(o.to.runningGroups()) == 0
 
@@ -102,9 +104,10 @@ func (l *activityLog) add(o *observation) (isStill bool) {
 	}
 	committing := o.from.committingGroups(before.from)
 	mark(l.active, slices.Concat(o.from.runningGroups(), committing))
-	// A commit counts as one without members only if the group had none at either observation.
+	// A commit counts as one without members only if the group had none at the last three observations. Offsets and members
+	// are read separately, so the last commit of a closing member may show one observation after it has left.
 	mark(l.committed, slices.DeleteFunc(committing, func(id string) bool {
-		return o.from.groups[id].IsRunning() || before.from.groups[id].IsRunning()
+		return o.from.groups[id].IsRunning() || slices.Contains(hadMembers, id)
 	}))
 	mark(l.grew, withoutLive(o.from.grownTopics(before.from.ends), l.liveOnSource))
 	if !l.ignoresTargetWrites {

@@ -73,3 +73,22 @@ func TestProducerIsNamedForOneQuietPeriod(t *testing.T) {
 		}
 	}
 }
+
+func TestLastCommitOfAMemberIsNotOneWithoutMembers(t *testing.T) {
+	log := newActivityLog(10*time.Second, false)
+	for second, step := range []struct {
+		groups map[string]apply.LiveGroup
+		want   []Wait
+	}{
+		{committed(5, "m"), []Wait{{Kind: WaitConsumers, Names: []string{"billing"}, Detail: "m"}}},
+		{committed(5), nil},
+		{committed(6), nil},
+		{committed(7), []Wait{{Kind: WaitCommits, Names: []string{"billing"}}}},
+	} {
+		o := stillObservation(second)
+		o.from.groups = step.groups
+		if isStill := log.add(o); isStill != (second == 1) || !reflect.DeepEqual(log.waits(), step.want) {
+			t.Errorf("second %d: still %v, waits %+v; want %+v", second, isStill, log.waits(), step.want)
+		}
+	}
+}
