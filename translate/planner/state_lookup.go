@@ -77,6 +77,7 @@ func (d *Draft) isStateOfFlow(state *statefile.State) bool {
 func (d *Draft) reportUnusedState() {
 	switch state := d.sel.EarlierState; {
 	case state == nil:
+	case d.sel.Move != nil && state.IsBetween(d.flow.Dst.ID.OrZero(), d.flow.Src.ID.OrZero()): // a way back keeps the failover's file
 	case !d.isStateOfFlow(state):
 		d.addCaveat(d.stateOfOtherFlowCaveat(state))
 	case idsDiffer(state.SourceID, d.flow.Src.ID.OrZero()), idsDiffer(state.TargetID, d.flow.Dst.ID.OrZero()):

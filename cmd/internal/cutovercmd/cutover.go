@@ -21,6 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -201,11 +202,24 @@ func (o *cutoverOptions) waveCommandLine(w *history.Wave, flags ...string) strin
 
 // runCommandLine returns a command line for cutover run on the same clusters.
 func (o *cutoverOptions) runCommandLine(wave string, flags ...string) string {
-	lacksState := o.StateIn != "" && !slices.Contains(flags, "--state")
-	if lacksState && (slices.Contains(flags, "--source-lost") || !o.SourceLost) {
+	if o.StateIn != "" && !slices.Contains(flags, "--state") {
 		flags = append(slices.Clip(flags), "--state", o.StateIn)
 	}
 	return o.commandLine([]string{"run", wave}, flags)
+}
+
+// statusCommandLine passes the state file on, so that the commands which status prints have it too.
+func (o *cutoverOptions) statusCommandLine() string {
+	return o.commandLine([]string{"status"}, o.stateArgument())
+}
+
+// stateArgument returns the given state file for a command that has no --state. As an argument, it is told by its content,
+// so it cannot be a pipe.
+func (o *cutoverOptions) stateArgument() []string {
+	if !operations.IsStateFile(o.StateIn) {
+		return nil
+	}
+	return []string{o.StateIn}
 }
 
 // commandLine returns a command line for a subcommand of cutover, with the same clusters and directory.
@@ -240,7 +254,7 @@ func (o *cutoverOptions) compareCommandLine(flags ...string) string {
 }
 
 func (o *cutoverOptions) diagnoseCommandLine(flags ...string) string {
-	return o.otherCommandLine("diagnose", flags)
+	return o.otherCommandLine("diagnose", slices.Concat(o.stateArgument(), flags))
 }
 
 func (o *cutoverOptions) otherCommandLine(command string, flags []string) string {

@@ -66,6 +66,6 @@ func (o *cutoverRunOptions) confirmMove(wave string, isJSON bool) error {
 	}
 	out := layout.NewFieldWriter(o.Streams.OutScreen())
 	out.Headline("DONE", term.StyleSuccess, fmt.Sprintf("the move of wave %s is recorded as real; no offset was written", wave))
-	out.Field(layout.Field{Label: "next", Text: "See what is left to do:", Command: o.commandLine([]string{"status"}, nil)})
+	out.Field(layout.Field{Label: "next", Text: "See what is left to do:", Command: o.statusCommandLine()})
 	return out.Flush(o.Streams.Out)
 }

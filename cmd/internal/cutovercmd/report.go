@@ -71,7 +71,7 @@ func (o *cutoverOptions) newReport(waves ...*history.Wave) *render.Report {
 		LeftBehind:     store.LeftBehindByMove(all),
 		RunCommand:     o.waveCommandLine,
 		AllWaves:       all,
-		StatusCommand:  o.commandLine([]string{"status"}, nil),
+		StatusCommand:  o.statusCommandLine(),
 		CompareCommand: o.compareCommandLine,
 	}
 }
