@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -69,6 +70,30 @@ type Readiness struct {
 
 // IsFailover reports whether the check is that of a real failover. That of a drill is made without the source too.
 func (r *Readiness) IsFailover() bool { return r.From.Lost && !r.IsDrill }
+
+// BlockedGroups returns the groups that keep a failover from moving the others, sorted. It returns nil if there are no
+// others, or if an obstacle would remain without these groups.
+func (r *Readiness) BlockedGroups() (blocked []string) {
+	if !r.IsFailover() {
+		return nil
+	}
+	for _, o := range r.Obstacles {
+		if len(o.Groups) == 0 {
+			return nil
+		}
+		blocked = append(blocked, o.Groups...)
+	}
+	for _, g := range cmp.Or(r.plan, &plan.Plan{}).Groups { // a finding names only the first groups
+		if g.Action == plan.ActionRefused {
+			blocked = append(blocked, g.Group)
+		}
+	}
+	blocked = intersect(sorted.Set(blocked), r.Groups)
+	if len(blocked) == len(r.Groups) {
+		return nil
+	}
+	return blocked
+}
 
 // FailoverCost is what losing the source right now would cost, with only the offsets that are on the target already.
 type FailoverCost struct {

@@ -21,7 +21,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -155,6 +157,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	list := &render.Checklist{Options: o.renderOptions(o.Streams.OutScreen()), Out: term.NewWorkflowCommandGuard(o.Streams.Out),
 		Quiet: o.QuietPeriod, IsDryRun: o.DryRun, Progress: q.Session.Progress, Services: q.Store.Services()}
 	list.RerunWith = func(arg string) string { return o.rerunCommandLine(name, arg, q) }
+	list.SplitFailover, list.HistoryDir = o.splitFailover, q.Store.Dir
 	if isJSON {
 		list.IsJSON, list.Out = true, events
 	}
@@ -239,6 +242,28 @@ func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q cutover.Request
 		again.Flows = []string{input.FormatFlowFlag(flows[0].Name())}
 	}
 	return again.runCommandLine(name, o.runArgs()...) + reminder
+}
+
+// splitFailover returns the command lines of this failover without some groups, and for those alone. A wave keeps the
+// selection of its first move, so the one that failovers reuse takes its place after that.
+func (o *cutoverRunOptions) splitFailover(w *history.Wave, ready *cutover.Readiness, groups []string) (without, alone string) {
+	commandLine := func(sel history.Selection, hasMoved bool) string {
+		again, name := *o, w.Name
+		again.cutoverOptions = new(*o.cutoverOptions)
+		again.Groups, again.ExcludedGroups, again.Topics = sel.Groups, sel.ExcludedGroups, sel.Topics
+		if hasMoved && !w.IsReusable() {
+			name, again.Reverse = history.FailoverWave, false
+			again.Flows = []string{mm2.FlowID{Source: ready.From.Alias, Target: ready.To.Alias}.FlagValue()}
+		}
+		return again.runCommandLine(name, again.runArgs()...)
+	}
+	var patterns []string
+	for _, group := range groups {
+		patterns = append(patterns, flow.QuotePattern(group))
+	}
+	others := w.Selection
+	others.ExcludedGroups = slices.Concat(others.ExcludedGroups, patterns)
+	return commandLine(others, len(w.Moves) > 0), commandLine(history.Selection{Groups: patterns}, true)
 }
 
 // runArgs returns the flags of this run, apart from those that name the clusters and the directory.

@@ -27,8 +27,12 @@ type Checklist struct {
 	// call overwrites.
 	Progress func(string)
 
-	// Services are those that were seen to use the history when the run began.
-	Services []history.Service
+	// SplitFailover returns the command lines of this failover without some groups, and for those alone. It may be nil.
+	SplitFailover func(w *history.Wave, ready *cutover.Readiness, groups []string) (without, alone string)
+
+	// Services are those that were seen to read HistoryDir when the run began.
+	Services   []history.Service
+	HistoryDir string
 
 	shown             map[cutover.WaitKind]shownWait
 	shownPrecautions  *cutover.Precautions
@@ -65,7 +69,7 @@ func (c *Checklist) Print(e cutover.Event) {
 	out := layout.NewFieldWriter(c.Screen)
 	switch e.Kind {
 	case cutover.EventBlocked:
-		_ = writeReadiness(c.Out, e.Readiness, c.Options, c.obstaclePreface(e.Readiness))
+		_ = writeReadiness(c.Out, e.Readiness, c.Options, c.obstaclePreface(e.Readiness), c.offerToMoveOthers(e)...)
 	case cutover.EventRemaining:
 		if isUrgent := e.Wave.LastMove().IsFailover(); !isUrgent && !c.Verbose {
 			c.remaining = e.Tasks
@@ -91,6 +95,23 @@ func (c *Checklist) obstaclePreface(ready *cutover.Readiness) string {
 		return ""
 	}
 	return "Do not stop or start anything just for this dry run. The real run would ask for the fixes below."
+}
+
+// offerToMoveOthers returns the way to end the outage of the groups that no obstacle concerns, if there are any.
+func (c *Checklist) offerToMoveOthers(e cutover.Event) []layout.Field {
+	blocked := e.Readiness.BlockedGroups()
+	if len(blocked) == 0 || c.SplitFailover == nil {
+		return nil
+	}
+	if w := e.Wave; len(w.Moves) > 0 && w.LastMove().IsPending() && w.LastMove().HasBegunToWrite() {
+		return nil
+	}
+	forOthers, forBlocked := c.SplitFailover(e.Wave, e.Readiness, blocked)
+	others := count(len(e.Readiness.Groups)-len(blocked), "other group")
+	return []layout.Field{
+		{Label: "or", Text: "Move the " + others + " now:", Command: forOthers},
+		{Label: "then", Text: "After the fixes, move " + c.names(blocked) + ":", Command: forBlocked},
+	}
 }
 
 // PrintDryRunVerdict ends a dry run that has met no obstacle.
@@ -186,6 +207,8 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 	text := "no obstacle"
 	if len(m.Accepted) > 0 {
 		text = "you accepted " + acceptedIDs(m)
+	} else if len(m.Unavoidable) > 0 && m.IsDrill() {
+		text = "the drill can go on; a real failover would have this loss"
 	} else if len(m.Unavoidable) > 0 {
 		text = "nothing stops the failover"
 	}

@@ -45,3 +45,12 @@ func TestDryRunLeavesFixesToTheRealRun(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
+
+func TestDrillWithALossIsNotCalledAFailover(t *testing.T) {
+	m := history.Move{Drill: &history.Drill{}, Unavoidable: []history.Obstacle{{Title: "Consumers would not get every record"}}}
+	m.From.Lost = true
+	got := printDryRun(cutover.Event{Kind: cutover.EventChecked}, m)
+	if !strings.Contains(got, "the drill can go on; a real failover would have this loss LOSS") {
+		t.Error(got)
+	}
+}

@@ -33,13 +33,13 @@ func (c *Checklist) printPrecautions(w stepWriter, p *cutover.Precautions, m *hi
 // servicesToStop exempts the services that use the history, and so will learn of the move.
 func (c *Checklist) servicesToStop() string {
 	if len(c.Services) == 0 {
-		return "any mm2doctor watch or follow: none is seen to use this history"
+		return "any mm2doctor watch or follow: none is seen to read " + c.HistoryDir
 	}
 	var commands []string
 	for _, service := range c.Services {
 		commands = append(commands, service.Command)
 	}
-	return "any mm2doctor watch or follow, except the " + strings.Join(slices.Compact(commands), " and ") + " using this history"
+	return "any mm2doctor watch or follow, except the " + strings.Join(slices.Compact(commands), " and ") + " reading " + c.HistoryDir
 }
 
 // repeatsPrecaution reports whether a task was asked for before the prompt, and has no command to add to that.

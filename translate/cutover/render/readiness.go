@@ -19,8 +19,8 @@ func WriteReadiness(w io.Writer, ready *cutover.Readiness, o Options) error {
 	return writeReadiness(w, ready, o, "")
 }
 
-// writeReadiness puts the preface, if there is one, between the verdict and the obstacles.
-func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface string) error {
+// writeReadiness puts the preface, if there is one, between the verdict and the obstacles, and the alternative last.
+func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface string, alternative ...layout.Field) error {
 	if o.IsVerdictOnly {
 		word, style, text := readinessVerdict(ready)
 		return o.writeVerdictLine(w, word, style, text)
@@ -48,6 +48,9 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 		out.Field(rerunWithNewFlow(ready.FlowToCreate, o))
 	case o.Next == "":
 		out.Field(layout.Field{Label: "next", Text: "No offset was written. After the fixes, run the same command again."})
+	}
+	for _, field := range alternative {
+		out.Field(field)
 	}
 	return out.Flush(w)
 }

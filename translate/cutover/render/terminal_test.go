@@ -26,7 +26,7 @@ type terminalRun struct {
 
 func newTerminalRun(groups int) *terminalRun {
 	r := &terminalRun{now: time.Date(2027, 1, 1, 10, 0, 0, 0, time.UTC)}
-	r.Checklist = Checklist{Out: &r.screen, Quiet: 10 * time.Second, Progress: func(line string) { r.progress = line }}
+	r.Checklist = Checklist{Out: &r.screen, HistoryDir: history.DefaultDir, Quiet: 10 * time.Second, Progress: func(line string) { r.progress = line }}
 	r.Screen = term.Screen{TTY: true, Width: 80}
 	r.move = &history.Move{From: plan.Cluster{Alias: "a"}, To: plan.Cluster{Alias: "b"}}
 	r.wave = &history.Wave{Name: "all", Moves: []*history.Move{r.move}}
@@ -93,7 +93,7 @@ func TestContinuedFailoverSaysStopBeforeStart(t *testing.T) {
 	wantText(t, r.screen.String(), `ok   2 offsets written to "b" and read back
 YOU  First stop these, and keep them stopped:
      - any producers and consumers that still run on "a"
-     - any mm2doctor watch or follow: none is seen to use this history
+     - any mm2doctor watch or follow: none is seen to read mm2doctor-cutover
      - MirrorMaker 2 (a->b), which could change offsets and append old records
 YOU  Start your consumers now on "b", then the producers.
      subscribe app-000: a.topic-000, topic-000
