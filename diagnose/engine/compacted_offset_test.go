@@ -72,3 +72,14 @@ func TestOffsetsAloneProveNoSkipInCompactedTopic(t *testing.T) {
 		}
 	}
 }
+
+func TestProvedOffsetAboveItsCheckpointIsNoFinding(t *testing.T) {
+	for safe, isReported := range map[int64]bool{539: true, 540: false} {
+		s := aboveOffsetSyncs(t, "delete", true)
+		s.Flows[0].StoredProofs = []snapshot.StoredProof{{Group: "billing", Topic: "orders", SourceOffset: 120, SafeOffset: safe}}
+		r, _ := Run(s.Snapshot, Options{Command: "diagnose"})
+		if found := flows.IndexSeverities(r); (len(found[303]) > 0) != isReported {
+			t.Errorf("with a proof for %d, found%s", safe, found)
+		}
+	}
+}

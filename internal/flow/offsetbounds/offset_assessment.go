@@ -154,6 +154,13 @@ func storedSafeOffset(row flow.GroupPartition, sourceOffset int64) (offset int64
 	return offset, ok
 }
 
+// IsTargetOffsetProved reports whether a plan, journal or state file shows that the group's offset on the target skips nothing.
+func IsTargetOffsetProved(row flow.GroupPartition) bool {
+	offset, hasOffset := row.TargetOffset().Value()
+	stored, isStored := storedSafeOffset(row, row.SourceOffset().ValueOr(-1))
+	return hasOffset && isStored && offset <= stored
+}
+
 // HasConsumedAll reports whether the group is at the source's log end offset. No offset within the target's log can
 // then skip a record, because mm2doctor reads the source's log end offset after the target's. It returns false for
 // pasted CLI output, which may have been taken in any order.

@@ -55,6 +55,9 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	if isExplained && outcome.Predict(row).Outcome == finding.OutcomeResumes {
 		return nil // follow commits exact offsets, which lie above the checkpoints
 	}
+	if offsetbounds.IsTargetOffsetProved(row) && !p.isBeyondLogEnd() && outcome.Predict(row).Skipped.IsZeroCount() {
+		return nil // translate and cutover do too, and the checkpoint would cause more duplicates
+	}
 	_, p.isConsumingOnSource = row.PreviousSourceOffset()
 	return p
 }
