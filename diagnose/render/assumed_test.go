@@ -25,3 +25,21 @@ func TestVerboseReportNamesAssumedOffsets(t *testing.T) {
 		}
 	}
 }
+
+func TestDegradedSaysWhyItExitsWith3(t *testing.T) {
+	for _, c := range []struct {
+		verdict finding.Verdict
+		code    int
+		want    string
+	}{
+		{finding.VerdictDegraded, 0, "exit 0"},
+		{finding.VerdictDegraded, 3, "exit 3 (also inconclusive)"},
+		{finding.VerdictUnknown, 3, "exit 3"},
+	} {
+		var out strings.Builder
+		err := WriteText(&out, &finding.Report{Summary: finding.Summary{Verdict: c.verdict}}, Options{ExitCode: c.code})
+		if err != nil || !strings.Contains(out.String(), c.want+"\n") {
+			t.Errorf("want %q: %v\n%s", c.want, err, &out)
+		}
+	}
+}

@@ -128,7 +128,7 @@ func (p *printer) printFooter() {
 		parts = append(parts, explainCommand(f))
 	}
 	if p.opts.ExitCode >= 0 {
-		parts = append(parts, fmt.Sprintf("exit %d", p.opts.ExitCode))
+		parts = append(parts, p.describeExitCode())
 	}
 	if !p.omits(omitRepeats) {
 		p.Blank()
@@ -137,4 +137,14 @@ func (p *printer) printFooter() {
 		p.HangingIndent("", 0, p.opts.FeedbackHint)
 	}
 	p.HangingIndent("", 0, joinUnbreakable(parts, " "+p.Screen.DotSeparator()+" "))
+}
+
+// describeExitCode gives the reason where the headline does not: DEGRADED exits with 0 unless something is unknown too.
+func (p *printer) describeExitCode() string {
+	const inconclusive = 3
+	text := fmt.Sprintf("exit %d", p.opts.ExitCode)
+	if p.opts.ExitCode == inconclusive && p.report.Summary.Verdict == finding.VerdictDegraded {
+		text += " (also inconclusive)"
+	}
+	return text
 }
