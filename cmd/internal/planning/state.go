@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/input"
@@ -73,8 +74,10 @@ func (o *Options) restoreLedgersToReplace() {
 		return
 	}
 	saved, _ := readIfWritten(o.KnownStateFile) // SaveState reports a file that cannot be read
-	for _, s := range o.flowsToUse(saved) {
-		o.ledgers.Restore(s.Ledgers)
+	// Without --flow, only one flow is in use. Another is left from a failback, and may have the same topic names.
+	if flows := o.flowsToUse(saved); len(flows) > 0 {
+		newest := slices.MaxFunc(flows, func(a, b *statefile.State) int { return cmp.Compare(a.WrittenAt, b.WrittenAt) })
+		o.ledgers.Restore(newest.Ledgers)
 	}
 }
 
