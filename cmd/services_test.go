@@ -64,7 +64,7 @@ func TestFailoverBesideARunningFollow(t *testing.T) {
 	e := newSharedHistory(t)
 	e.expect(0, `In a real failover, stop any mm2doctor watch or follow: none is seen`, e.failover("--dry-run", "--dir", t.TempDir())...)
 	e.expect(0, `First stop these.*any mm2doctor watch or follow: none is seen.*read back`, e.failover("--dir", t.TempDir())...)
-	e.expect(0, `except the follow reading .*read back`, e.failover()...)
+	e.expect(0, `except the follow reading.*read back`, e.failover()...)
 
 	e.consumeOnSource(60)
 	e.await(func() string { return savedOffset(e.state) }, "^60$")

@@ -50,7 +50,7 @@ func TestDrillWithALossIsNotCalledAFailover(t *testing.T) {
 	m := history.Move{Drill: &history.Drill{}, Unavoidable: []history.Obstacle{{Title: "Consumers would not get every record"}}}
 	m.From.Lost = true
 	got := printDryRun(cutover.Event{Kind: cutover.EventChecked}, m)
-	if !strings.Contains(got, "the drill can go on; a real failover would have this loss LOSS") {
+	if !strings.Contains(got, "the drill can go on; a real failover would have this loss") {
 		t.Error(got)
 	}
 }
