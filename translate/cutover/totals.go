@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -46,6 +47,9 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 			}
 			sum.Kept.Add(r)
 			sum.DuplicateParts.Add(r)
+			if r.Verdict == exactness.ExactMayRepeat {
+				sum.PossibleRepeats += maxDuplicates - r.Duplicates
+			}
 		}
 	}
 

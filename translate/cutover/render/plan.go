@@ -63,10 +63,20 @@ func describePlannedDuplicates(sum *history.Offsets, target string) string {
 		return known
 	case more != nil && *more == 0: // the known range already reaches the log end offsets
 		return known + " of the replicated records"
+	case hasOnlyLooseLimit(sum):
+		return fmt.Sprintf("%s, plus what was consumed since then, and any records that were replicated twice",
+			planrender.FormatRange(sum.Duplicates, sum.MaxDuplicates-sum.PossibleRepeats))
 	case sum.MaxDuplicates > 0:
 		return known + ", plus what was consumed since then"
 	}
 	return "what was consumed since then"
+}
+
+// hasOnlyLooseLimit reports whether possible repeats would hide the counted duplicates. For a group that lags, their limit
+// is most of its lag, although there usually are none.
+func hasOnlyLooseLimit(sum *history.Offsets) bool {
+	const noticeable = 1000
+	return sum.PossibleRepeats > max(noticeable, sum.MaxDuplicates-sum.PossibleRepeats)
 }
 
 // summarizeLastLag says what is known about the records that were never replicated.

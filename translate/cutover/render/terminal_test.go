@@ -142,6 +142,10 @@ func TestDuplicatesOfAFailoverHaveNoLimitThatLooksLikeAnEstimate(t *testing.T) {
 
 	fromState := &history.Offsets{IsFromLostSource: true, MaxUnrecordedDuplicates: new(int64(41229))}
 	wantText(t, describePlannedDuplicates(fromState, "b"), "what was consumed since then")
+	fromState.MaxDuplicates, fromState.PossibleRepeats = 57522, 54794
+	wantText(t, describePlannedDuplicates(fromState, "b"), "0-2728, plus what was consumed since then, and any records that were replicated twice")
+	fromState.MaxDuplicates, fromState.PossibleRepeats = 72, 70
+	wantText(t, describePlannedDuplicates(fromState, "b"), "0-72, plus what was consumed since then")
 }
 
 func TestFailoverThatReversesAMigrationPrintsItsWayBack(t *testing.T) {
