@@ -55,7 +55,7 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	if isExplained && outcome.Predict(row).Outcome == finding.OutcomeResumes {
 		return nil // follow commits exact offsets, which lie above the checkpoints
 	}
-	if offsetbounds.IsTargetOffsetProved(row) && !p.isBeyondLogEnd() && outcome.Predict(row).Skipped.IsZeroCount() {
+	if offsetbounds.IsTargetOffsetProved(row) && !p.isBeyondLogEnd() && outcome.Predict(row).Outcome != finding.OutcomeSkipsRecords {
 		return nil // translate and cutover do too, and the checkpoint would cause more duplicates
 	}
 	_, p.isConsumingOnSource = row.PreviousSourceOffset()
