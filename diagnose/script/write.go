@@ -81,7 +81,7 @@ func wasFinished(path string) bool { return len(filesOf(path, shell.FinishedFile
 // write writes the script last, so that it never stands without its undo.
 func (r rendering) write(path string) error {
 	dir := FilesPath(path)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := disk.MkdirAll(dir); err != nil {
 		return err
 	}
 	earlier := slices.Concat(filesOf(path, shell.BegunPattern), filesOf(path, shell.DonePattern),

@@ -1,4 +1,5 @@
-// Package disk provides portable atomic file replacement, directory syncing and file locking.
+// Package disk creates, replaces and locks files portably. They are private: only their owner can read them. What root
+// creates in another user's directory belongs to that user, and root follows no symbolic link there (ErrForeignLink).
 package disk
 
 import (
@@ -16,31 +17,88 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// WriteAtomic writes a file atomically with mode 0600. A pipe or device is written to directly.
+// WriteAtomic writes a private file atomically. A pipe or device is written to directly.
 func WriteAtomic(name string, write func(io.Writer) error) error {
-	if info, err := os.Stat(name); err != nil || info.Mode().IsRegular() {
-		return ReplaceAtomically(name, func(f *os.File) error { return write(f) })
-	}
-	f, err := os.OpenFile(name, os.O_WRONLY, 0)
+	p, err := findReplaced(name)
 	if err != nil {
 		return err
 	}
-	return cmp.Or(write(f), f.Close())
+	defer p.dir.Close()
+	return p.write(name, func(f *os.File) error { return write(f) })
+}
+
+// WriteConfidential is WriteAtomic for a file with users' records, which root keeps whoever owns the directory.
+func WriteConfidential(name string, fill func(*os.File) error) error {
+	p, err := findReplaced(name)
+	if err != nil {
+		return err
+	}
+	defer p.dir.Close()
+	p.heir = nil
+	return p.write(name, fill)
 }
 
 // ReplaceAtomically atomically replaces a file: it calls fill on a temporary file, syncs it and renames it. Symbolic links are followed.
 func ReplaceAtomically(name string, fill func(*os.File) error) error {
-	path := resolveLinks(name)
-	removeTemporaryFiles(filepath.Dir(path), isAbandoned)
-	f, err := os.CreateTemp(filepath.Dir(path), temporaryPrefix+"*"+temporarySuffix(path))
+	p, err := findReplaced(name)
 	if err != nil {
-		return &fs.PathError{Op: "creating", Path: name, Err: cmp.Or(errors.Unwrap(err), err)} // the error names the destination, not the temporary file
+		return err
 	}
+	defer p.dir.Close()
+	return p.replace(name, fill)
+}
+
+// Edit atomically replaces the content of an existing file, such as a configuration. Links to it, its mode and its owner stay.
+func Edit(name string, content []byte) error {
+	info, err := os.Stat(name)
+	if err != nil {
+		return err
+	}
+	return placeByName(resolveLinks(name)).replace(name, func(f *os.File) error {
+		// Set owner and mode before writing, because the content may include secrets.
+		if err := cmp.Or(copyOwner(f, info), f.Chmod(info.Mode().Perm())); err != nil {
+			return err
+		}
+		_, err := f.Write(content)
+		return err
+	})
+}
+
+// findReplaced returns the place of the file that a name leads to, so that a link to it is not replaced.
+func findReplaced(name string) (place, error) {
+	p, err := findPlace(name)
+	if err != nil && !errors.Is(err, ErrForeignLink) {
+		return p, naming("creating", name, err)
+	}
+	if _, isByName := p.dir.(pathPrefix); isByName {
+		p = placeByName(resolveLinks(name))
+	}
+	return p, err
+}
+
+func (p place) write(name string, fill func(*os.File) error) error {
+	if info, err := p.dir.Stat(p.name); err != nil || info.Mode().IsRegular() {
+		return p.replace(name, fill)
+	}
+	f, err := p.open(os.O_WRONLY)
+	if err != nil {
+		return naming("open", name, err)
+	}
+	return cmp.Or(fill(f), f.Close())
+}
+
+func (p place) replace(name string, fill func(*os.File) error) error {
+	removeTemporaryFiles(filepath.Dir(resolveLinks(name)), isAbandoned)
+	f, err := p.createTemp(temporaryPrefix + "*" + temporarySuffix(p.name))
+	if err != nil {
+		return naming("creating", name, err)
+	}
+	temporary := filepath.Base(f.Name())
 	if err = cmp.Or(fill(f), f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
+		err = p.dir.Rename(temporary, p.name)
 	}
 	if err != nil {
-		os.Remove(f.Name())
+		_ = p.dir.Remove(temporary)
 	}
 	return err
 }

@@ -92,7 +92,7 @@ var ErrJournalExists = errors.New("it already exists, and a journal is never ove
 
 // CreateJournal creates and locks a new journal file. It never overwrites an existing one.
 func CreateJournal(path string) (*FileJournal, error) {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE|os.O_EXCL, 0o600)
+	f, err := disk.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE|os.O_EXCL)
 	if errors.Is(err, os.ErrExist) {
 		return nil, &problem.Error{Kind: problem.WriteRefused, Cause: fmt.Errorf("creating the journal %s: %w", path, ErrJournalExists),
 			Advice: "choose a different name, or use translate apply --resume if its run was interrupted"}
@@ -115,7 +115,7 @@ func CreateJournal(path string) (*FileJournal, error) {
 
 // OpenJournal locks and reads an existing journal, in order to resume an interrupted apply or rollback.
 func OpenJournal(path string) (*FileJournal, *JournalContents, error) {
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0)
+	f, err := disk.OpenFile(path, os.O_RDWR|os.O_APPEND)
 	if err != nil {
 		return nil, nil, fmt.Errorf("opening the journal: %w; use the journal path printed by the run that wrote the offsets", err)
 	}

@@ -82,7 +82,7 @@ const commitFiles = ".commits.*.lock"
 
 // AnnounceCommits makes AwaitCommits wait until done is called.
 func (s Store) AnnounceCommits() (done func(), _ error) {
-	f, err := os.CreateTemp(s.Dir, commitFiles)
+	f, err := disk.CreateTemp(s.Dir, commitFiles)
 	if err != nil {
 		return nil, err
 	}

@@ -25,11 +25,11 @@ const serviceFiles = ".service.*.lock"
 // unregister then removes it unless it has got other files.
 func (s Store) Register(service Service) (unregister func(), _ error) {
 	_, statErr := os.Stat(s.Dir)
-	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
+	if err := disk.MkdirAll(s.Dir); err != nil {
 		return nil, err
 	}
 	s.removeEndedServices()
-	f, err := os.CreateTemp(s.Dir, serviceFiles)
+	f, err := disk.CreateTemp(s.Dir, serviceFiles)
 	if err != nil {
 		return nil, err
 	}

@@ -105,8 +105,8 @@ func lockPatiently(f *os.File) error {
 // Lock keeps other processes from running the wave until unlock is called.
 func (s Store) Lock(name string) (unlock func(), err error) {
 	var f *os.File
-	if err = os.MkdirAll(s.Dir, 0o700); err == nil {
-		f, err = os.OpenFile(s.lockPath(name), os.O_RDWR|os.O_CREATE, 0o600)
+	if err = disk.MkdirAll(s.Dir); err == nil {
+		f, err = disk.OpenFile(s.lockPath(name), os.O_RDWR|os.O_CREATE)
 	}
 	if err != nil {
 		return nil, problem.Usagef("the files of the wave cannot be kept: %v; choose a writable directory with --dir",
@@ -120,11 +120,16 @@ func (s Store) Lock(name string) (unlock func(), err error) {
 	return func() { f.Close() }, nil
 }
 
+// accessAdvice is for a history that is intact. Going on without it would forget where the groups live.
+const accessAdvice = "keep the history: give its files to the owner of its directory with chown, and run mm2doctor as that user or with sudo"
+
 // Waves returns all waves in the order in which they were started. One unreadable file is an error, since its groups
 // would be unknown.
 func (s Store) Waves() ([]*Wave, error) {
 	files, err := s.fileNames()
-	if err != nil {
+	if errors.Is(err, fs.ErrPermission) {
+		return nil, problem.Usagef("reading the waves: %v; %s", err, accessAdvice)
+	} else if err != nil {
 		return nil, problem.Usagef("reading the waves: %v; name their directory with --dir", err)
 	}
 
@@ -142,6 +147,9 @@ func (s Store) Waves() ([]*Wave, error) {
 		w, err := s.Read(name)
 		if _, isNewer := errors.AsType[newerFormatError](err); isNewer {
 			return nil, problem.Usagef("%s: %v", s.WavePath(name), err)
+		}
+		if errors.Is(err, fs.ErrPermission) {
+			return nil, problem.Usagef("%v; %s", err, accessAdvice)
 		}
 		if err != nil {
 			return nil, problem.Usagef("%s: %v; restore the file, or move it out of the directory", s.WavePath(name), err)

@@ -7,16 +7,21 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 )
 
 // CheckWritable returns an error unless a move could save its files. It leaves nothing behind, and so tries the nearest
 // parent of a directory that does not exist yet. It writes a byte, since permissions do not show a full disk.
 func (s Store) CheckWritable() error {
+	if err := disk.CheckLinks(s.Dir); err != nil {
+		return err
+	}
 	dir := filepath.Clean(s.Dir)
 	for isMissing(dir) && dir != filepath.Dir(dir) {
 		dir = filepath.Dir(dir)
 	}
-	probe, err := os.CreateTemp(dir, ".mm2doctor-probe-*")
+	probe, err := disk.CreateTemp(dir, ".mm2doctor-probe-*")
 	if err == nil {
 		_, err = probe.WriteString("\n")
 		err = cmp.Or(err, probe.Close(), os.Remove(probe.Name()))

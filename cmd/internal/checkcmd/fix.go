@@ -1,12 +1,10 @@
 package checkcmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -105,10 +103,6 @@ func withRelativeNames(texts []fix.File) []fix.File {
 // replaceFile atomically replaces a file's contents, preserving symlinks, mode and owner. It fails if the file has changed since it was
 // read.
 func replaceFile(name string, before, after []byte) error {
-	info, err := os.Stat(name)
-	if err != nil {
-		return err
-	}
 	now, err := limit.Configuration.ReadFile(name)
 	if err != nil {
 		return err
@@ -116,12 +110,5 @@ func replaceFile(name string, before, after []byte) error {
 	if string(now) != string(before) {
 		return errors.New("it changed while it was being checked (run again)")
 	}
-	return disk.ReplaceAtomically(name, func(f *os.File) error {
-		// Set owner and mode before writing, because the contents may include secrets.
-		if err := cmp.Or(copyOwner(f, info), f.Chmod(info.Mode().Perm())); err != nil {
-			return err
-		}
-		_, err := f.Write(after)
-		return err
-	})
+	return disk.Edit(name, after)
 }

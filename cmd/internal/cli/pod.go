@@ -3,12 +3,12 @@ package cli
 import (
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/spf13/pflag"
 
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/pod"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -108,7 +108,7 @@ func (o *CommonOptions) WritablePath(name string) string {
 	if isBare := name != "-" && filepath.Base(name) == name; !isBare || o.Pod.DataDir == "" {
 		return name
 	}
-	_ = os.MkdirAll(o.History.Store.Dir, 0o700) // writing the file reports a failure
+	_ = disk.MkdirAll(o.History.Store.Dir) // writing the file reports a failure
 	return filepath.Join(o.History.Store.Dir, name)
 }
 

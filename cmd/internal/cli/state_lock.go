@@ -21,7 +21,10 @@ func LockState(flag, path string) (unlock func(), err error) {
 	if info, err := os.Stat(path); path == "" || err == nil && !info.Mode().IsRegular() {
 		return func() {}, nil
 	}
-	f, err := os.OpenFile(LockPath(path), os.O_RDWR|os.O_CREATE, 0o600)
+	if err := disk.CheckLinks(path); err != nil {
+		return nil, problem.Usagef("%s: %v", flag, err)
+	}
+	f, err := disk.OpenFile(LockPath(path), os.O_RDWR|os.O_CREATE)
 	if err != nil {
 		return nil, problem.Usagef("%s: %v; specify a file in a writable directory", flag, err)
 	}

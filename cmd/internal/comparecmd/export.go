@@ -102,7 +102,7 @@ func (o *compareOptions) checkExport(outs []output.Destination) error {
 // which are not exported, and about compacted target topics.
 func (o *compareOptions) export(ctx context.Context, report *compare.Report, source, target *fetch.LogReader) exportResult {
 	var out exportResult
-	out.err = disk.ReplaceAtomically(o.Export, func(f *os.File) error {
+	out.err = disk.WriteConfidential(o.Export, func(f *os.File) error {
 		if err := out.writeTopics(ctx, report, source, f); err != nil {
 			return err
 		}

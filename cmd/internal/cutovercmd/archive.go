@@ -57,7 +57,7 @@ func (o *cutoverOptions) writeArchive(outs []output.Destination, names []string)
 	if outs[0].File == "" {
 		err = write(o.Streams.Out)
 	} else {
-		err = disk.WriteAtomic(outs[0].File, write) // only for its owner, since it may hold exported records
+		err = disk.WriteConfidential(outs[0].File, func(f *os.File) error { return write(f) }) // it may hold exported records
 	}
 	if err != nil {
 		return problem.Errorf(problem.Incomplete, "the archive is incomplete: %w; run the command again", err)

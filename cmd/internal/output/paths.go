@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
@@ -52,6 +53,9 @@ func sameFile(a, b string) bool {
 func CheckWritable(file string) error {
 	if info, err := os.Stat(file); file == "" || err == nil && info.Mode()&os.ModeNamedPipe != 0 {
 		return nil
+	}
+	if err := disk.CheckLinks(file); err != nil {
+		return err
 	}
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err == nil {

@@ -88,7 +88,7 @@ func Subdirectories(dir string) (paths []string) {
 
 // OpenForAppend opens or creates a journal for appending. The journal is limited to maxBytes, but always keeps the newest round.
 func OpenForAppend(dir string, head Header, maxBytes int64) (*Journal, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := disk.MkdirAll(dir); err != nil {
 		return nil, err
 	}
 	head.SchemaVersion = version
@@ -110,7 +110,7 @@ func OpenForAppend(dir string, head Header, maxBytes int64) (*Journal, error) {
 }
 
 func (j *Journal) acquireLock(ifTaken string) (err error) {
-	if j.lock, err = os.OpenFile(filepath.Join(j.dir, "lock"), os.O_RDWR|os.O_CREATE, 0o600); err != nil {
+	if j.lock, err = disk.OpenFile(filepath.Join(j.dir, "lock"), os.O_RDWR|os.O_CREATE); err != nil {
 		return err
 	}
 	if disk.Lock(j.lock) != nil {
@@ -210,7 +210,7 @@ func (j *Journal) startFile(at time.Time, line []byte) error {
 		return err
 	}
 	j.files = append(j.files, next)
-	j.current, err = os.OpenFile(j.path(next), os.O_WRONLY|os.O_APPEND, 0)
+	j.current, err = disk.OpenFile(j.path(next), os.O_WRONLY|os.O_APPEND)
 	return errors.Join(err, disk.SyncDir(j.dir))
 }
 
