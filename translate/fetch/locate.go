@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -118,6 +119,18 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []planner.Translatio
 // replica refers to a record beyond those bounds. Partitions get equal shares of the read budget; offsets that need more are retried with
 // what is left.
 func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o Options) ([]planner.TranslationResult, Stats, error) {
+	if o.Records == nil {
+		return translateOnce(ctx, clusters, ps, o)
+	}
+	begun, asked := o.Records.now(), slices.Clone(ps) // a translation lowers the offsets that a truncation has invalidated
+	answers, stats, err := translateOnce(ctx, clusters, ps, o)
+	if err == nil {
+		rereadForSkips(ctx, clusters, asked, answers, o, begun)
+	}
+	return answers, stats, err
+}
+
+func translateOnce(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o Options) ([]planner.TranslationResult, Stats, error) {
 	l := newLocator(ctx, clusters, ps, o)
 	l.stats.RequestedOffsets, l.stats.Partitions = len(ps), len(l.pairs)
 	if l.opts.PageBytes < 1 {

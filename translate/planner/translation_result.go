@@ -67,6 +67,21 @@ type TranslationResult struct {
 // WasNotReached reports whether the read budget ran out before any records were compared for this offset.
 func (t *TranslationResult) WasNotReached() bool { return t.OverBudget && t.RecordMatch == nil }
 
+// WasRead reports whether no read has failed, and the read budget has reached this offset.
+func (t *TranslationResult) WasRead() bool { return t.Failure == nil && !t.WasNotReached() }
+
+// SeemsToSkipAt reports whether, by the compared records, a consumer that starts at a target offset would skip some.
+func (t *TranslationResult) SeemsToSkipAt(offset int64) bool {
+	if !t.hasRecordMatch() {
+		return false
+	}
+	highest := max(t.RecordMatch.Offset, t.RecordMatch.High)
+	if t.RecordMatch.Verdict.IsAtFirstUnconsumed() {
+		highest = t.RecordMatch.Offset
+	}
+	return offset > highest && !plan.SkipsNothing(t.Impacts, offset)
+}
+
 // hasRecordMatch reports whether records were compared, and the comparison gave a usable target offset.
 func (t *TranslationResult) hasRecordMatch() bool {
 	return t.RecordMatch != nil && t.RecordMatch.Verdict != search.Unverified
