@@ -274,3 +274,16 @@ func TestFollowOnlyReportsANewFlow(t *testing.T) {
 	e.await(log, "the flow b->a is new, and no offsets are written")
 	e.expectOffsets("a", "on-b", "")
 }
+
+func TestFollowWithoutGroupsTakesUpNewFilters(t *testing.T) {
+	e := newTwoFlows(t)
+	e.withoutSecondFlow()
+	config, err := os.ReadFile(e.config)
+	e.check(err)
+	e.check(os.WriteFile(e.config, append(slices.Clone(config), "\na->b.groups.exclude=on-a\n"...), 0o600))
+	log, _ := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms")
+	e.await(log, "NO GROUPS")
+	e.check(os.WriteFile(e.config, config, 0o600))
+	e.await(log, `(?s)its filters have changed, so follow starts again.*HEALTHY a->b: 1 group: 1 exact`)
+	e.expectOffsets("b", "on-a", "a.orders=30 orders=50")
+}

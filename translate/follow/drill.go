@@ -2,6 +2,7 @@ package follow
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -16,6 +17,21 @@ import (
 // forgetTestConsumers keeps the commits of a drill from being taken for those of a failover.
 func (g *group) forgetTestConsumers() {
 	g.hasFailedOver, g.usedOnTarget, g.consumedAt = false, false, time.Time{}
+}
+
+// explainEarlierMembers must follow the group's evaluation. The target remembers that a group has had members, but not when.
+// If they have left nothing that follow would not write, a recorded drill explains them. The group would otherwise count
+// as moved when Kafka expires it there, which it does a week after the drill, whatever was committed since.
+func (f *Follower) explainEarlierMembers(g *group) {
+	if !g.hadMembersBeforeStart {
+		return
+	}
+	g.hadMembersBeforeStart = false
+	isAboveTranslation := func(t translation) bool { return !t.isCurrent || g.targetOffsets(t.to())[0] > t.Target }
+	wasDrilled := f.pair != nil && f.pair.Drills.On(f.pair.Target, g.id) != nil
+	if wasDrilled && !g.hasFailedOver && !slices.ContainsFunc(g.translations, isAboveTranslation) {
+		g.usedOnTarget = false
+	}
 }
 
 // drillStatus returns the status of a group that is in a drill, or whose last move is unconfirmed.

@@ -282,7 +282,10 @@ func (f *Follower) evaluateRow(
 	if isCompacted && isNearlyExact(r, a, f.config.Selection.Options.DuplicatesLimit()) {
 		return GroupStatus{State: StateCompacted}, write
 	}
-	return translatedStatus(r, t), write
+	if s = translatedStatus(r, t); s.State == StateInexact && g.isAbandoned(r, a) {
+		s = GroupStatus{State: StateAtLogStart}
+	}
+	return s, write
 }
 
 // partitionEvaluation holds what is needed to decide whether to commit a group's translated offset in one partition.

@@ -2,6 +2,7 @@ package follow
 
 import (
 	"testing"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -133,4 +134,61 @@ func TestEarlierDrillDoesNotExplainAReset(t *testing.T) {
 		w.a.commit("billing", 300)
 		f.expect(20, "billing", StateFailedOver, 210, 190)
 	})
+}
+
+func TestGroupThatExpiresAfterADrillIsWrittenAgain(t *testing.T) {
+	ended := snapshot.RecordedDrills{{Wave: "drill", Standby: "b", Groups: []string{"billing"}, HasEnded: true}}
+	for name, tc := range map[string]struct {
+		drills   snapshot.RecordedDrills
+		onTarget int64
+		want     State
+		offsets  []int64
+	}{
+		"after a drill":                      {ended, 140, StateExact, []int64{140, 190}},
+		"without a drill":                    {nil, 140, StateFailedOver, nil},
+		"with progress since, without epoch": {ended, 200, StateFailedOver, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			fakekafka.Bubble(t, func(t *testing.T) {
+				w, _ := begin(t, careful)
+				w.b.run(map[string]int64{"a.orders": -1})()
+				w.b.commit("billing", tc.onTarget)
+				restarted := w.follow(careful)
+				restarted.config.AddMoves = func(s *snapshot.Snapshot) { s.Flows[0].Drills = tc.drills }
+				restarted.after(time.Second)
+				w.b.deleteGroup()
+				restarted.expect(20, "billing", tc.want, tc.offsets...)
+			})
+		})
+	}
+}
+
+// The target has 20 records that never reached the source, and the group had read 15 of them before it was failed over.
+func TestRecordsConsumedBeforeAFailoverAreNotSkipped(t *testing.T) {
+	for name, tc := range map[string]struct {
+		moves *snapshot.RecordedMoves
+		want  State
+	}{
+		"recorded":     {&snapshot.RecordedMoves{Returned: []string{"billing"}}, StateInexact},
+		"not recorded": {nil, StateWouldSkipRecords},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			fakekafka.Bubble(t, func(t *testing.T) {
+				w := newTestFlow(t, 1)
+				other := *w.b
+				other.dial()
+				other.produce(records(w.b.topic, 0, 1000, 1020)...)
+				w.write(0, 100)
+				w.mirror(0, 300, 400)
+				w.b.commitWith(0, "", "billing", 305)
+				w.a.commitWith(0, "", "billing", 350)
+				f := w.follow(careful)
+				f.config.AddMoves = func(s *snapshot.Snapshot) { s.Flows[0].Moves = tc.moves }
+				f.expect(0, "billing", tc.want, 305)
+				f.expect(90, "billing", tc.want, 305)
+			})
+		})
+	}
 }

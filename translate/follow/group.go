@@ -45,8 +45,12 @@ type group struct {
 	raised        map[kafka.TopicPartition]bool // partitions in which another client advanced the target offset since follow last evaluated the group
 	overshotAt    time.Time                     // when another client last committed beyond the translated offset
 	consumedAt    time.Time                     // last commit on the target by a consumer outside the group, such as one using assign()
+	// rereadFor has, by target partition, the targetOffsets whose skip was checked against fresh records.
+	rereadFor map[kafka.TopicPartition][2]int64
 	// usedOnTarget is set if the group was last active on the target. It is then never rewound, since it may have failed over.
 	usedOnTarget bool
+	// hadMembersBeforeStart is set until the first evaluation, if only members of an unknown time have set usedOnTarget.
+	hadMembersBeforeStart bool
 	// hasFailedOver is set if consumers ran on the target, and nothing shows that they are back on the source. follow then neither rewinds
 	// nor advances the group: it may have unread target-only records, or the operator may have rewound it on purpose.
 	hasFailedOver  bool
@@ -238,7 +242,9 @@ func (g *group) observeFirst(source, target []wire.CommittedOffset, there wire.G
 	hadMembers := there.ProtocolType != ""
 	isOfConsumer := func(o wire.CommittedOffset) bool { return g.authorOf(o, hadMembers).Is(committer.Consumer) }
 	hasRunMeanwhile := !g.usedOnTarget && g.hasProgressOnTarget(target)
-	g.usedOnTarget = g.usedOnTarget || slices.ContainsFunc(target, isOfConsumer) || hadMembers
+	g.usedOnTarget = g.usedOnTarget || slices.ContainsFunc(target, isOfConsumer) || there.State.Active()
+	g.hadMembersBeforeStart = hadMembers && !g.usedOnTarget
+	g.usedOnTarget = g.usedOnTarget || hadMembers
 
 	changed := g.changedSinceSaved(source)
 	hasMoved := len(changed) > 0 && len(g.translations) > 0

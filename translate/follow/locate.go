@@ -36,8 +36,7 @@ func (l lookupResults) resultFor(r *plan.Row) *planner.TranslationResult {
 
 // translateOffsets translates source offsets, and reuses the cached translation of an unchanged offset. If the group's target offset or checkpoint is
 // slightly above the translated offset, it also counts the records between the two.
-func (f *Follower) translateOffsets(ctx context.Context, positions []planner.TranslationRequest, options fetch.Options, now time.Time) ([]planner.TranslationResult, error) {
-	o := f.roundOptions(options)
+func (f *Follower) translateOffsets(ctx context.Context, positions []planner.TranslationRequest, o fetch.RoundOptions, now time.Time) ([]planner.TranslationResult, error) {
 	clusters := []fetch.Cluster{f.source.reader(), f.target.reader()}
 	offsets, known := make([]int64, len(positions)), make([]*search.Translation, len(positions))
 	for i := range positions {
@@ -46,7 +45,7 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []planner.Tra
 			p.PartitionPair = new(*p.PartitionPair)
 			p.AllPartitionOffsets, p.Syncs.Replication.IsRepartitioned = nil, false
 		}
-		p.ConsumedOnTarget = f.consumedOnTarget(p)
+		p.ConsumedOnTarget = max(f.consumedOnTarget(p), f.consumedBeforeLeaving(p))
 		p.Tolerance = f.toleranceFor(p)
 		p.HasStaleEpoch = p.HasStaleEpoch || f.hasStaleEpoch(p)
 		if isTimeReached(f.groups[p.Group].recheckAt, now) {
@@ -79,13 +78,17 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []planner.Tra
 	if len(asked) == 0 {
 		return answers, nil
 	}
-	o.KeepsProgress = false                                 // that has had its share of this round
-	o.Budget.HeldBack = min(o.Budget.HeldBack, MaxHeldBack) // even in the first round
-	counted, err := f.syncs.TranslateOffsets(ctx, clusters, asked, o)
+	counted, err := f.syncs.TranslateOffsets(ctx, clusters, asked, asSecondReading(o))
 	for i, a := range counted {
 		answers[again[i]] = a
 	}
 	return answers, err
+}
+
+func asSecondReading(o fetch.RoundOptions) fetch.RoundOptions {
+	o.KeepsProgress = false                                 // that has had its share of this round
+	o.Budget.HeldBack = min(o.Budget.HeldBack, MaxHeldBack) // even in the first round
+	return o
 }
 
 func (f *Follower) logVersion(at planner.ClusterPartition) statefile.LogVersion {

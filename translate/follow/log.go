@@ -119,6 +119,12 @@ func (l *EventLog) WriteChangedFlow(now time.Time, flow, restartCommand string) 
 	l.line(&Report{Flow: flow, StartedAt: now}, event{Event: "note", GroupStatus: note}, note.text())
 }
 
+// WriteStartingAgain logs that follow takes up the new filters of a flow.
+func (l *EventLog) WriteStartingAgain(now time.Time, flow string) {
+	note := GroupStatus{Reason: "the flow " + flow + " has no group to follow, and its filters have changed, so follow starts again"}
+	l.line(&Report{Flow: flow, StartedAt: now}, event{Event: "note", GroupStatus: note}, note.text())
+}
+
 func (s GroupStatus) text() string {
 	text := s.Reason
 	if s.Code != 0 {

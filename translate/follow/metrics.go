@@ -77,6 +77,12 @@ func (m *Monitor) Health() (text string, isHealthy bool) {
 	return fmt.Sprintf("following: %d of %d groups are healthy", t.last.HealthyCount(), len(t.last.Groups)), true
 }
 
+// HasNoGroups reports whether the last round has read both clusters, and has found no group to follow in either direction.
+func (m *Monitor) HasNoGroups() bool {
+	t := m.current()
+	return t.last.isEvaluated && t.last.health() == noGroups
+}
+
 func (m *Monitor) healthProblem(t roundStats) string {
 	const slowRound = 10 * time.Second
 	excused := m.heldBack() - t.heldBackBeforeSuccess

@@ -124,7 +124,10 @@ func (f *Follower) translate(ctx context.Context, c Config, groups []*group, now
 		return nil, lookupResults{}, err
 	}
 	positions := w.OffsetsToTranslate()
-	answers, err := f.translateOffsets(ctx, positions, c.FetchOptions, now)
+	answers, err := f.translateOffsets(ctx, positions, f.roundOptions(c.FetchOptions), now)
+	if err == nil {
+		err = f.rereadForSkips(ctx, lookupResults{positions, answers}, c.FetchOptions, now)
+	}
 	if err != nil {
 		return nil, lookupResults{}, err
 	}
@@ -189,6 +192,7 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 			needed = append(needed, *planned)
 		}
 		f.evaluateUnplanned(g, before)
+		f.explainEarlierMembers(g)
 		g.scheduleRetry(now)
 		if s := g.status.State; s != "" && !s.isOnTarget() {
 			standbys = append(standbys, g)

@@ -22,7 +22,7 @@ const (
 	StateExactOnComparedFields State = "transformed" // exact, but --match excluded the key or value from the record comparison
 	StateBusy                  State = "busy"        // at the nearest offset sync, until its commits come to rest
 	StateCompacted             State = "compacted"   // inexact by at most --max-duplicates, in a compacted topic
-	StateAtLogStart            State = "log-start"   // a partition without a commit on the source would be replayed from its start
+	StateAtLogStart            State = "log-start"   // a partition without a usable commit on the source would be replayed from its start
 	StateWaitingForReplication State = "waiting"     // the group is at the target's log end; records that it consumed are not replicated yet
 	StateCommitPending         State = "pending"     // new offsets are not committed yet, as in a dry run or after a journal error
 	StateReplicationLagging    State = "behind"      // records that the group consumed are still unreplicated after maxReplicationWait

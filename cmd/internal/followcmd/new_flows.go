@@ -2,6 +2,7 @@ package followcmd
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -14,12 +15,17 @@ import (
 // roundsPerConfigurationCheck spaces the requests to Connect and Kubernetes: about half a minute at the default interval.
 const roundsPerConfigurationCheck = 8
 
+// errStartAgain ends the rounds, so that follow reads its configuration again.
+var errStartAgain = errors.New("the filters have changed")
+
 // startReportingNewFlows logs each flow that is deployed while follow runs. Nothing is written along it, since the
 // operator has confirmed only the writes to the targets that were known at the start. It also logs a followed flow
-// whose filters change.
-func (o *followOptions) startReportingNewFlows(ctx context.Context, known *session.Session, log *follow.EventLog) (stop func()) {
+// whose filters change, or calls startAgain if the old filters leave it nothing to do.
+func (o *followOptions) startReportingNewFlows(
+	ctx context.Context, known *session.Session, flows []followedFlow, log *follow.EventLog, startAgain func(),
+) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	reopen, followed := o.Reopener(), map[string][]string{}
+	reopen, followed := o.Reopener(), filtersByFlow{}
 	for _, f := range known.Flows() {
 		followed[f.Name()] = filtersOf(known, f.Name())
 	}
@@ -27,26 +33,58 @@ func (o *followOptions) startReportingNewFlows(ctx context.Context, known *sessi
 	reporting.Go(func() {
 		defer func() { known.Close() }()
 		for session.Sleep(ctx, roundsPerConfigurationCheck*o.Interval) == nil {
-			if !known.HasConfigurationChanged(ctx) {
-				continue
-			}
-			changed, err := reopen(ctx)
-			if err != nil {
-				continue // the file may be half edited; the flows that are followed do not depend on it
-			}
-			for _, name := range changed.FlowsMissingFrom(known) {
-				log.WriteNewFlow(o.Now(), name)
-			}
-			for name, atStart := range followed {
-				if now := filtersOf(changed, name); !slices.Equal(now, atStart) && !slices.Equal(now, filtersOf(known, name)) {
-					log.WriteChangedFlow(o.Now(), name, o.Pod.RestartCommand())
+			before := known
+			if known.HasConfigurationChanged(ctx) {
+				changed, err := reopen(ctx)
+				if err != nil {
+					continue // the file may be half edited; the flows that are followed do not depend on it
 				}
+				known = changed
 			}
-			known.Close()
-			known = changed
+			name, isIdle := followed.idleFlow(known, flows)
+			if isIdle && o.canWait() {
+				log.WriteStartingAgain(o.Now(), name)
+				startAgain()
+			} else if known != before {
+				o.logChanges(log, followed, before, known)
+			}
+			if known != before {
+				before.Close()
+			}
 		}
 	})
 	return func() { cancel(); reporting.Wait() }
+}
+
+func (o *followOptions) logChanges(log *follow.EventLog, followed filtersByFlow, before, changed *session.Session) {
+	for _, name := range changed.FlowsMissingFrom(before) {
+		log.WriteNewFlow(o.Now(), name)
+	}
+	for name, atStart := range followed {
+		if now := filtersOf(changed, name); !slices.Equal(now, atStart) && !slices.Equal(now, filtersOf(before, name)) {
+			log.WriteChangedFlow(o.Now(), name, o.Pod.RestartCommand())
+		}
+	}
+}
+
+// filtersByFlow has the filters that the followed flows had at the start.
+type filtersByFlow map[string][]string
+
+// idleFlow returns a flow that has no group to follow, and whose filters have changed. That happens if follow was started
+// while a way back had excluded the groups. It finds none beside a new flow, along which a new start would write.
+func (followed filtersByFlow) idleFlow(now *session.Session, flows []followedFlow) (name string, isFound bool) {
+	for _, f := range now.Flows() {
+		if _, isFollowed := followed[f.Name()]; !isFollowed {
+			return "", false
+		}
+	}
+	for _, f := range flows {
+		_, exists := now.FindFlow(mm2.ParseFlowID(f.name))
+		if exists && f.monitor.HasNoGroups() && !slices.Equal(filtersOf(now, f.name), followed[f.name]) {
+			return f.name, true
+		}
+	}
+	return "", false
 }
 
 // filtersOf returns the settings that select a flow's topics and groups, or none if the session lacks the flow.

@@ -3,6 +3,7 @@ package followcmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"net"
 	"path/filepath"
@@ -46,6 +47,15 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	}
 	defer unlock()
 	o.KnownStateFile = o.State
+	for given := o.Options; ; o.Options = given {
+		if err := o.followAsConfigured(ctx); !errors.Is(err, errStartAgain) {
+			return err
+		}
+	}
+}
+
+// followAsConfigured reads the state file and the configuration, and follows the flows until it is stopped.
+func (o *followOptions) followAsConfigured(ctx context.Context) error {
 	config, saved, err := o.FollowerConfig(o.State)
 	if err != nil {
 		return err
@@ -222,8 +232,10 @@ func (o *followOptions) enableWrites(ctx context.Context, flow followedFlow, dir
 // runFlows syncs the group offsets once per --interval. A signal is the normal way to stop it and is not an error.
 func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows []followedFlow) error {
 	events := &lockedWriter{out: o.events}
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
 	if !o.Once {
-		stop := o.startReportingNewFlows(ctx, s, o.newEventLog(events))
+		stop := o.startReportingNewFlows(ctx, s, flows, o.newEventLog(events), func() { end(errStartAgain) })
 		defer stop()
 	}
 	reports, errs := make([]*follow.Report, len(flows)), make([]error, len(flows))
@@ -237,6 +249,9 @@ func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows 
 		}
 	}
 	running.Wait()
+	if cause := context.Cause(ctx); errors.Is(cause, errStartAgain) {
+		return cmp.Or(cmp.Or(errs...), cause)
+	}
 	if !o.Once && !slices.Contains(reports, nil) {
 		if o.Streams.ErrScreen().TTY {
 			o.logf("") // ends the line with the echo of Ctrl+C

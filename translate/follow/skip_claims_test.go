@@ -1,0 +1,102 @@
+package follow
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+)
+
+// newKeyedFlow has a compacted topic. From offset 300 on, it has rounds of the same 50 keys.
+func newKeyedFlow(t *testing.T, rounds int64) *testFlow {
+	w := newTestFlow(t, 1)
+	settings := []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("compact")}, {Name: "retention.ms", Value: new("-1")}}
+	for _, c := range []*testCluster{w.a, w.b} {
+		_, err := c.admin.AlterTopicConfigs(t.Context(), settings, c.topic)
+		must(t, err)
+	}
+	keyed := func(topic string, from int64) []*kgo.Record {
+		rs := records(topic, 0, from, from+50)
+		for i, r := range rs {
+			r.Key = fmt.Append(nil, i)
+		}
+		if from == 300 {
+			rs[0].Key = []byte("never replaced") // the embedded broker would otherwise move the log start
+		}
+		return rs
+	}
+	for range rounds {
+		from := w.ends[0]
+		replicas := keyed(w.b.topic, from)
+		w.a.produce(keyed(w.a.topic, from)...)
+		w.b.produce(replicas...)
+		w.sync(0, from, replicas[0].Offset)
+		w.ends[0] += 50
+	}
+	return w
+}
+
+func TestOffsetAboveCompactedRecordsIsNoSkip(t *testing.T) {
+	for name, rounds := range map[string]int64{"counted": 10, "too far to count": maxMarkerGap/50 + 10} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			fakekafka.Bubble(t, func(t *testing.T) {
+				w := newKeyedFlow(t, rounds)
+				w.a.commit("billing", 360)
+				f := w.follow(careful)
+				f.expect(0, "billing", StateExact, 350)
+				w.a.Compact()
+				w.b.Compact()
+				firstSurvivor := w.ends[0] - 110 // the last round is in the active segment, and replaces nothing yet
+				w.b.commit("billing", firstSurvivor)
+				r := f.after(2 * time.Second)
+				if !stateOf(r, "billing").IsHealthy() || strings.Contains(string(w.state), "usedOnTarget") {
+					t.Errorf("%+v\n%s", r.Groups, w.state)
+				}
+				if got := w.stored("billing").Target; got != firstSurvivor {
+					t.Errorf("the state file has offset %d, want %d", got, firstSurvivor)
+				}
+				w.b.commit("billing", firstSurvivor+1)
+				f.expect(2, "billing", StateWouldSkipRecords, firstSurvivor+1)
+			})
+		})
+	}
+}
+
+func TestRecordsAreReadAgainOnlyForANewSkip(t *testing.T) {
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newKeyedFlow(t, 4)
+		w.a.commit("billing", 310)
+		w.a.commit("idle", 320)
+		f := w.follow(careful)
+		f.expect(0, "billing", StateExact, 300)
+		onSource, onTarget := w.a.countFetches(new(atomic.Int64)), w.b.countFetches(new(atomic.Int64))
+		fetches := func() int64 { return onSource.Swap(0) + onTarget.Swap(0) }
+		for commit := int64(315); commit < 450; commit += 5 {
+			w.checkpoint("billing", commit-5, commit-15)
+			w.a.commit("billing", commit)
+			f.expect(4, "billing", StateExact, commit-10)
+		}
+		if n := fetches(); n != 0 {
+			t.Errorf("%d fetches in quiet rounds", n)
+		}
+
+		w.b.commit("billing", 470)
+		if f.expect(4, "billing", StateWouldSkipRecords, 470); fetches() == 0 {
+			t.Error("the skip is claimed from stored fingerprints")
+		}
+		for range 20 {
+			f.expect(10, "billing", StateWouldSkipRecords, 470)
+		}
+		if n := fetches(); n != 0 {
+			t.Errorf("%d fetches for a skip that is known", n)
+		}
+	})
+}
