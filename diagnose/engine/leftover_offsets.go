@@ -15,6 +15,7 @@ import (
 var codesOfMissingOrCoarseOffset = []finding.Code{
 	codes.OffsetBeforeOldestSync, codes.CheckpointBehind, codes.GroupWithoutCheckpoint, codes.TargetBehindCheckpoint,
 	codes.TargetOffsetsExpired, codes.TargetOffsetOutOfRange, codes.TooManyDuplicates,
+	codes.TargetAheadOfCheckpoint, // follow moves such an offset on with the log start, and the checkpoint stays behind
 }
 
 func isPointlessForLeftover(c *check.Check, s *flow.CheckSubject) bool {

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -25,7 +26,7 @@ const (
 	Abandoned
 )
 
-// LeftoverOf returns NoLeftover if the offset on the target may skip records, or the target lacks some.
+// LeftoverOf returns NoLeftover if the offset on the target may skip records, or the target is known to lack some.
 func LeftoverOf(row flow.GroupPartition) Leftover {
 	f := row.Flow
 	if row.Part < 0 || f.Model.IsForMove || f.Model.IsFromPaste() {
@@ -86,7 +87,10 @@ func isHarmlessOnTarget(row flow.GroupPartition) bool {
 	isOverGivenLimit := row.Flow.Model.HasGivenDuplicatesLimit() && ExceedsDuplicatesLimit(row)
 	// The leftover may be the only offset in a topic whose replication has stopped.
 	hidesStop := (areRecordsHeldUp(row) || activity.Progress(row).CatchUp.Length != lag.NotLong) && !isMM2Silent(row.Flow)
-	getsRecords := p.Missing == nil && row.TargetPartition().Known() && !hidesStop
+	// Two clusters never delete their segments at the same record. Decide keeps that doubt, which no offset would remove.
+	absent := offsetbounds.AbsentRecords(row)
+	mayHaveDeletedFirst := isAbandoned(row) && absent.Dropped.Max == 0 && absent.Deleted.Min == 0
+	getsRecords := (p.Missing == nil || mayHaveDeletedFirst) && row.TargetPartition().Known() && !hidesStop
 	return isMissingOrSafe && getsRecords && !isInvalid && !isUsedOnTarget && !isOverGivenLimit
 }
 
