@@ -248,3 +248,16 @@ func TestDrillEndsWithoutADeletedGroup(t *testing.T) {
 	d.expectOffsets("b", "idle", "a.orders=30 orders=50")
 	d.expect(0, `"tasks": \[\]`, "cutover", "status", "--dir", d.history(), "-o", "json")
 }
+
+func TestRepeatedDrillClaimsNoWriteThatItDidNotMake(t *testing.T) {
+	d := newDrillEstate(t, false)
+	d.declareDrill("--group", "on-a")
+	again := d.wave("drill", "--drill", "--group", "on-a")
+	d.expect(0, `an earlier run set the offsets on "b" at [^;]+;\s+this\s+one\s+changes\s+none`, again...)
+	d.expectOffsets("b", "on-a", "a.orders=40 orders=60")
+
+	_, err := d.admins["b"].DeleteGroup(t.Context(), "on-a") // as when it has expired
+	d.check(err)
+	d.expect(0, `2 offsets written to "b" and read back`, again...)
+	d.expectOffsets("b", "on-a", "a.orders=35 orders=50")
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -67,12 +68,13 @@ func (r *runner) runDrill(ctx, waiting context.Context) error {
 	if err := r.recordInvocation(); err != nil {
 		return err
 	}
-	if !r.move.IsWritten() {
+	wasWrittenEarlier := r.move.IsWritten()
+	if !wasWrittenEarlier {
 		if err := r.awaitQuietAndWrite(ctx, waiting); err != nil {
 			return r.dropUnwrittenDrill(err)
 		}
 	}
-	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets})
+	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets, IsOfEarlierRun: wasWrittenEarlier})
 	if r.NoWait && !r.move.EndsDrill() {
 		return nil
 	}
@@ -80,7 +82,11 @@ func (r *runner) runDrill(ctx, waiting context.Context) error {
 }
 
 func (r *runner) beginOrContinueDrill(ctx context.Context) error {
-	if r.continuesDrill() {
+	isContinued, err := r.continuesDrill(ctx)
+	if err != nil {
+		return err
+	}
+	if isContinued {
 		r.move = r.wave.LastMove()
 		r.recallCheck()
 		r.forgetSource()
@@ -108,7 +114,19 @@ func (r *runner) beginOrContinueDrill(ctx context.Context) error {
 }
 
 // continuesDrill reports whether the run only has to watch for the test consumers of a drill that has set its offsets.
-func (r *runner) continuesDrill() bool {
+// A drill that was forgotten, or whose offsets have expired, begins again from production's present offsets.
+func (r *runner) continuesDrill(ctx context.Context) (bool, error) {
+	if !r.isWatchingDrill() || residence.IsDrillOverdue(r.Now().Sub(r.wave.LastMove().Times.Written)) {
+		return false, nil
+	}
+	last := r.wave.LastMove()
+	live, err := r.to.groups(ctx, last.GroupIDs())
+	hasLostOffsets := func(g history.GroupMove) bool { return g.Offsets != nil && len(live[g.ID].Offsets) == 0 }
+	return !slices.ContainsFunc(last.Groups, hasLostOffsets), err
+}
+
+// isWatchingDrill reports whether the wave's last move has begun this drill, and has not seen its test consumers resume.
+func (r *runner) isWatchingDrill() bool {
 	if r.Drill != StartDrill || r.hasNewSelection || len(r.wave.Moves) == 0 {
 		return false
 	}

@@ -41,6 +41,9 @@ type Event struct {
 	Tasks     []Task            `json:"tasks,omitempty"`
 	Wave      *history.Wave     `json:"-"`
 
+	// IsOfEarlierRun comes with EventWritten if a drill is continued. This run has neither written nor verified the offsets.
+	IsOfEarlierRun bool `json:"ofEarlierRun,omitempty"`
+
 	Streams     []history.StreamsApplication `json:"streams,omitempty"`     // of EventQuiet
 	Precautions *Precautions                 `json:"precautions,omitempty"` // of EventQuiet in a failover
 	// Reminder comes with EventWritten in a failover, for an operator who has not seen Precautions in this run.

@@ -2,6 +2,7 @@ package residence
 
 import (
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
@@ -21,6 +22,9 @@ const (
 	Declaration           // homes: in the settings file
 	Drill                 // a recorded drill, whose standby is the other cluster
 )
+
+// IsDrillOverdue reports whether a drill of this age was probably forgotten. Its groups have no usable standby meanwhile.
+func IsDrillOverdue(age time.Duration) bool { return age > 24*time.Hour }
 
 // HasAssignments reports whether any group can have an assigned home. It lets a caller save the work of asking for each.
 func HasAssignments(f *flow.Flow) bool {

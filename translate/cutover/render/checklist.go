@@ -181,9 +181,12 @@ func (c *Checklist) printWritten(w stepWriter, e cutover.Event, m *history.Move)
 		w.line(markYou, stepResume, "Start the producers now on %q.", m.To.Alias)
 		return
 	}
-	if m.Offsets.Written == 0 {
+	switch {
+	case e.IsOfEarlierRun:
+		w.ok(stepOffsets, "an earlier run set the offsets on %q at %s; this one changes none", m.To.Alias, formatTime(m.Times.Written))
+	case m.Offsets.Written == 0:
 		w.ok(stepOffsets, "the offsets on %q were read back, and are as planned", m.To.Alias)
-	} else {
+	default:
 		w.ok(stepOffsets, "%s written to %q and read back", count(m.Offsets.Written, "offset"), m.To.Alias)
 	}
 	if m.EndsDrill() {
