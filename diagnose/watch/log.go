@@ -39,8 +39,8 @@ type Log struct {
 	mu       sync.Mutex
 	verdict  string // the verdict and failover outcome of the last diagnosis
 	failure  string
-	findings map[string]Event // the errors and warnings that were logged and have not cleared
-	stalled  map[string]bool  // by flow
+	findings map[findingKey]Event // the errors and warnings that were logged and have not cleared
+	stalled  map[string]bool      // by flow
 }
 
 // Write logs one event. It is safe for concurrent use.
@@ -109,12 +109,31 @@ func (l *Log) verdictChanges(r *finding.Report) []Event {
 	return []Event{{Kind: "verdict", Verdict: string(r.Summary.Verdict), Message: cmp.Or(message, "no consumer group to check")}}
 }
 
+type findingKey struct {
+	id, flow, cluster string
+	severity          finding.Severity // a warning or an error
+}
+
+func (k findingKey) compare(o findingKey) int {
+	return cmp.Or(cmp.Compare(k.id, o.id), cmp.Compare(k.flow, o.flow), cmp.Compare(o.severity, k.severity), cmp.Compare(k.cluster, o.cluster))
+}
+
+func (k findingKey) withOtherSeverity() findingKey {
+	if k.severity == finding.Error {
+		k.severity = finding.Warning
+	} else {
+		k.severity = finding.Error
+	}
+	return k
+}
+
 // findingChanges returns an event for each error or warning that is new or has cleared. A finding counts as cleared
-// only if its flow could be read, because it also vanishes from the report while a cluster is down.
+// only if its flow could be read, because it also vanishes from the report while a cluster is down. One whose severity
+// has changed has not cleared.
 func (l *Log) findingChanges(r *finding.Report) (events []Event) {
-	current := map[string]Event{}
+	current := map[findingKey]Event{}
 	for _, f := range r.Findings {
-		key := fmt.Sprint(f.ID, f.Flow, f.Severity, f.Subject.Cluster)
+		key := findingKey{f.ID, f.Flow, f.Subject.Cluster, f.Severity}
 		if _, isRepeated := current[key]; isRepeated || f.Severity < finding.Warning {
 			continue
 		}
@@ -134,7 +153,7 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 			events = append(events, current[key])
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(l.findings)) {
+	for _, key := range slices.SortedFunc(maps.Keys(l.findings), findingKey.compare) {
 		e := l.findings[key]
 		if _, lasts := current[key]; lasts {
 			continue
@@ -142,6 +161,12 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 		mayHide := func(f finding.FlowInfo) bool { return !f.IsReadable && (f.Name == e.Flow || e.Flow == "") }
 		if len(r.Flows) == 0 || slices.ContainsFunc(r.Flows, mayHide) {
 			current[key] = e
+			continue
+		}
+		if other, lasts := current[key.withOtherSeverity()]; lasts {
+			if key.severity == finding.Error && !slices.Contains(events, other) {
+				events = append(events, other) // it shows that only the warning is left
+			}
 			continue
 		}
 		if e.Kind, e.Message = "cleared", "no longer found"; e.Cluster != "" {

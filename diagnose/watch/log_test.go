@@ -65,3 +65,28 @@ func TestQuietLogHasOnlyTheVerdict(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestFindingThatChangesItsSeverityHasNotCleared(t *testing.T) {
+	var out strings.Builder
+	l := &Log{Writer: &out}
+	warning := finding.Finding{ID: "MM2D-320", CodeText: "MM2D-320", Severity: finding.Warning, Cause: "a drill"}
+	failure := warning
+	failure.Severity = finding.Error
+	for i, round := range []struct {
+		findings []finding.Finding
+		want     string
+	}{
+		{[]finding.Finding{warning}, "WARNING MM2D-320: a drill\n"},
+		{[]finding.Finding{failure}, "ERROR MM2D-320: a drill\n"},
+		{[]finding.Finding{warning}, "WARNING MM2D-320: a drill\n"},
+		{[]finding.Finding{warning, failure}, "ERROR MM2D-320: a drill\n"},
+		{[]finding.Finding{warning}, "WARNING MM2D-320: a drill\n"},
+		{nil, "CLEARED MM2D-320: no longer found\n"},
+	} {
+		out.Reset()
+		l.writeChanges(&Status{Report: &finding.Report{Flows: []finding.FlowInfo{{Name: "a->b", IsReadable: true}}, Findings: round.findings}})
+		if _, got, _ := strings.Cut(out.String(), "Z "); got != round.want {
+			t.Errorf("round %d: %q, want %q", i, got, round.want)
+		}
+	}
+}
