@@ -60,7 +60,9 @@ func (e *engine) linkCauses() {
 		if c.cause != nil {
 			t := c.rootCause()
 			t.effects = append(t.effects, c)
-			t.finding.Severity = max(t.finding.Severity, c.finding.Severity)
+			if isIntended := t.finding.Code == codes.DrillUnderWay; !isIntended { // a drill's age alone makes it an error
+				t.finding.Severity = max(t.finding.Severity, c.finding.Severity)
+			}
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -118,17 +119,20 @@ func writeLagMetrics(w io.Writer, r *finding.Report, readable []string) {
 func writeGroupMetrics(w io.Writer, r *finding.Report, readable []string) {
 	counts := prometheus.Gauge(w, "groups", "Consumer groups by what a failover would mean for them.")
 	for _, flow := range readable {
-		byOutcome, moved := map[finding.FailoverOutcome]int{}, 0
+		byOutcome, moved, drilled := map[finding.FailoverOutcome]int{}, 0, 0
 		for _, g := range r.Groups {
 			switch {
 			case g.Flow != flow:
 			case g.Moved && (g.Outcome == finding.OutcomeResumes || g.Outcome == finding.OutcomePending):
 				moved++
+			case skipsOnlyByDrill(r, g):
+				drilled++
 			default:
 				byOutcome[g.Outcome]++
 			}
 		}
 		counts.Add(float64(moved), flow, "outcome", "moved")
+		counts.Add(float64(drilled), flow, "outcome", "drill")
 		for _, o := range outcomeLabelValues {
 			counts.Add(float64(byOutcome[o.outcome]), flow, "outcome", o.label)
 		}
@@ -139,6 +143,14 @@ func writeGroupMetrics(w io.Writer, r *finding.Report, readable []string) {
 		r.Groups, func(g finding.GroupOutcome) *finding.CountRange { return g.Skipped })
 	writeWorstGroups(prometheus.Gauge(w, "failover_missing_records", "Unconsumed records that the target lacks or has deleted."),
 		r.Groups, func(g finding.GroupOutcome) *finding.CountRange { return g.Missing })
+}
+
+// skipsOnlyByDrill reports whether a group's skip is what a declared drill is expected to cause, and that drill is not overdue.
+func skipsOnlyByDrill(r *finding.Report, g finding.GroupOutcome) bool {
+	isTimelyDrill := func(f finding.Finding) bool {
+		return f.Code == codes.DrillUnderWay && f.Severity < finding.Error && f.Flow == g.Flow && f.CodeText == g.Code
+	}
+	return g.Outcome == finding.OutcomeSkipsRecords && slices.ContainsFunc(r.Findings, isTimelyDrill)
 }
 
 // writeWorstGroups writes the lower and upper bound of a record count, such as duplicates, for the groups whose count

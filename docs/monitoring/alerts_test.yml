@@ -186,14 +186,19 @@ tests:
           - {value: 480, labels: '{alertname="MM2DoctorNotFollowing", flow="a->b", job="failing"}'}
           - {value: 480, labels: '{alertname="MM2DoctorNotFollowing", flow="a->b", job="watch"}'}
 
-  - name: from second 300 on, a move is disputed in one job, and a declared drill is under way in another
+  - name: from second 300 on, a move is disputed, a declared drill is under way, or one is overdue
     interval: 30s
     input_series:
       - {series: 'mm2doctor_up{flow="a->b"}', values: 1+0x60}
       - {series: 'mm2doctor_findings{flow="a->b", job="disputed", code="MM2D-319", severity="warning"}', values: _x10 1+0x50}
       - {series: 'mm2doctor_findings{flow="a->b", job="drill", code="MM2D-320", severity="warning"}', values: _x10 1+0x50}
+      - {series: 'mm2doctor_groups{flow="a->b", job="drill", outcome="drill"}', values: 0+0x9 2+0x50}
+      - {series: 'mm2doctor_findings{flow="a->b", job="overdue", code="MM2D-320", severity="error"}', values: _x10 1+0x50}
     promql_expr_test:
       - expr: *began
         eval_time: 30m
         exp_samples:
           - {value: 480, labels: '{alertname="MM2DoctorMoveDisputed", flow="a->b", job="disputed"}'}
+          - {value: 480, labels: '{alertname="MM2DoctorDrill", flow="a->b", job="drill"}'}
+          - {value: 480, labels: '{alertname="MM2DoctorDrillOverdue", flow="a->b", job="overdue"}'}
+          - {value: 600, labels: '{alertname="MM2DoctorErrorFinding", flow="a->b", job="overdue", code="MM2D-320"}'}

@@ -1,14 +1,17 @@
 package commit
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -16,14 +19,16 @@ var drillUnderWay = check.Check{
 	Code: codes.DrillUnderWay,
 }.OnFlow(findOpenDrill)
 
-// findOpenDrill reports the first recorded drill that has not ended.
+// findOpenDrill reports the oldest recorded drill that has not ended.
 func findOpenDrill(f *flow.Flow) check.Problem {
-	for _, drill := range f.Drills {
-		if drill.IsUnderWay() && reportsMovesTo(f, drill.Standby) && slices.ContainsFunc(drill.Groups, f.IsGroupSelected) {
-			return openDrill{flow: f, drill: drill}
-		}
+	open := slices.DeleteFunc(slices.Clone(f.Drills), func(drill snapshot.RecordedDrill) bool {
+		return !drill.IsUnderWay() || !reportsMovesTo(f, drill.Standby) || !slices.ContainsFunc(drill.Groups, f.IsGroupSelected)
+	})
+	if len(open) == 0 {
+		return nil
 	}
-	return nil
+	oldest := slices.MinFunc(open, func(a, b snapshot.RecordedDrill) int { return cmp.Compare(a.WrittenAt, b.WrittenAt) })
+	return openDrill{flow: f, drill: oldest}
 }
 
 type openDrill struct {
@@ -32,11 +37,14 @@ type openDrill struct {
 }
 
 func (p openDrill) Finding() *finding.Finding {
-	age := finding.FormatAge(max(0, p.flow.Model.Snap.TakenAt-p.drill.WrittenAt))
+	ageMs := max(0, p.flow.Model.Snap.TakenAt-p.drill.WrittenAt)
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("wave %s gave test consumers the offsets of %s on %s, %s ago",
-			p.drill.Wave, flow.JoinTruncated(p.drill.Groups, 5), p.drill.Standby, age),
+			p.drill.Wave, flow.JoinTruncated(p.drill.Groups, 5), p.drill.Standby, finding.FormatAge(ageMs)),
 		Consequence: "A failover by cutover rewinds these offsets. Any other skips what the test consumers have read.",
+	}
+	if residence.IsDrillOverdue(time.Duration(ageMs) * time.Millisecond) {
+		fd.Severity = finding.Error
 	}
 	fd.AddEvidence("groups in the drill", len(p.drill.Groups))
 	group := p.drill.Groups[0]

@@ -213,3 +213,30 @@ groups:
             If the move was a drill, they have no usable standby. Otherwise stragglers process records twice. Run
             `mm2doctor cutover status` on the configuration, which prints a command for each case, and `mm2doctor explain MM2D-319`.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-319.md
+
+      # For a day, the groups that a drill makes skip have the outcome drill, which MM2DoctorWouldSkip leaves out.
+      - alert: MM2DoctorDrill
+        expr: max by (namespace, job, flow) (mm2doctor_findings{job=~".*", code="MM2D-320", severity="warning"}) > 0
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A drill is under way in {{ $labels.flow }}'
+          description: >-
+            Until it ends, only a failover by `mm2doctor cutover` is safe for its groups. `mm2doctor cutover status` on the
+            configuration prints the command that ends it. See `mm2doctor explain MM2D-320`.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-320.md
+
+      - alert: MM2DoctorDrillOverdue
+        expr: max by (namespace, job, flow) (mm2doctor_findings{job=~".*", code="MM2D-320", severity="error"}) > 0
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A drill in {{ $labels.flow }} has lasted more than a day'
+          description: >-
+            The standby keeps the offsets of the test consumers, and follow leaves these groups alone. `mm2doctor cutover status`
+            on the configuration prints the command that ends the drill. See `mm2doctor explain MM2D-320`.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-320.md
