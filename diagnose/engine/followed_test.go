@@ -89,3 +89,29 @@ func TestOnlyCompactionExplainsASavedOffsetAboveAnOffsetSync(t *testing.T) {
 		}
 	}
 }
+
+func TestNewGroupGetsOneRoundForItsFirstOffset(t *testing.T) {
+	withoutOffsets := func(g *snapshot.Group) { g.Offsets = snapshot.KnownFact([]snapshot.CommittedOffset{}) }
+	for name, tc := range map[string]struct {
+		isNew, hasStateFile bool
+		want                finding.FailoverOutcome
+	}{
+		"new":             {true, true, finding.OutcomePending},
+		"seen before":     {false, true, finding.OutcomeNoOffset},
+		"without service": {true, false, finding.OutcomeNoOffset},
+	} {
+		s := followedGroup(t, 70)
+		s.Group(1, withoutOffsets)
+		if before := s.AddPrevious(30_000); tc.isNew {
+			before.Group(0, withoutOffsets)
+		}
+		if tc.hasStateFile {
+			saveOffset(s, 80)
+		}
+		r, _ := Run(s.Snapshot, Options{})
+		isUnsynced := severityOfCode(r, codes.GroupOffsetSyncDisabled) >= finding.Warning
+		if r.Groups[0].Outcome != tc.want || isUnsynced != (tc.want == finding.OutcomeNoOffset) {
+			t.Errorf("%s: %s, MM2D-301 is reported: %t: %s", name, r.Groups[0].Outcome, isUnsynced, r.Summary.Text)
+		}
+	}
+}

@@ -23,6 +23,11 @@ func isPointlessForLeftover(c *check.Check, s *flow.CheckSubject) bool {
 		outcome.LeftoverOf(s.Row) != outcome.NoLeftover
 }
 
+func isTooEarlyForFollow(c *check.Check, s *flow.CheckSubject) bool {
+	isAboutMissingOffset := c.Code == codes.GroupOffsetSyncDisabled || slices.Contains(codesOfMissingOrCoarseOffset, c.Code)
+	return c.Granularity == finding.PerGroupPartition && isAboutMissingOffset && outcome.AwaitsFollow(s.Row)
+}
+
 // groupsWithUnjudgedTopics lists the groups with topics that their outcome does not cover: leftovers, or all their topics.
 func groupsWithUnjudgedTopics(f *flow.Flow, rows []assessedPartition) (lists []finding.SkippedGroups) {
 	var withLeftovers, lacking []string

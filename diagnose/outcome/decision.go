@@ -25,6 +25,9 @@ func Decide(row flow.GroupPartition) Decision {
 	if kind := LeftoverOf(row); kind != NoLeftover {
 		return decideLeftover(row, kind)
 	}
+	if AwaitsFollow(row) {
+		return decideAwaitingFollow(row)
+	}
 	d := Decision{Assessment: assess(row), row: row}
 	switch prediction := Predict(row); {
 	case isJudgedByRecords(row):
