@@ -36,7 +36,9 @@ func (l lookupResults) resultFor(r *plan.Row) *planner.TranslationResult {
 
 // translateOffsets translates source offsets, and reuses the cached translation of an unchanged offset. If the group's target offset or checkpoint is
 // slightly above the translated offset, it also counts the records between the two.
-func (f *Follower) translateOffsets(ctx context.Context, positions []planner.TranslationRequest, o fetch.RoundOptions, now time.Time) ([]planner.TranslationResult, error) {
+func (f *Follower) translateOffsets(
+	ctx context.Context, positions []planner.TranslationRequest, o fetch.RoundOptions, now time.Time,
+) ([]planner.TranslationResult, error) {
 	clusters := []fetch.Cluster{f.source.reader(), f.target.reader()}
 	offsets, known := make([]int64, len(positions)), make([]*search.Translation, len(positions))
 	for i := range positions {
