@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -75,7 +76,7 @@ func startConnectWorker(t *testing.T, pair *demo.ClusterPair) string {
 }
 
 func TestConnectPasswordIsNeitherPrintedNorStored(t *testing.T) {
-	pair := startDemoClusters(t, "healthy", false)
+	pair := program.StartDemoClusters(t, "healthy", false)
 	t.Chdir(t.TempDir())
 	addr := startConnectWorker(t, pair)
 	for _, command := range []string{

@@ -13,8 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cutovercmd"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/screens"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
@@ -70,7 +73,7 @@ func (d drill) commit(cluster, group, topic string, offset int64) {
 func (d drill) expectRefusal() (afterDrill, afterRealMove []string) {
 	d.Helper()
 	code, out, errs := run(append(d.failover, d.config)...)
-	commands := printedCommands(errs)
+	commands := screens.Commands(errs)
 	if code != 4 || !strings.Contains(errs, "other offsets for on-a") || len(commands) != 2 {
 		d.Fatalf("exit %d, want a refusal with two commands\n%s%s", code, out, errs)
 	}
@@ -215,12 +218,15 @@ func TestFailoverBackNamesAMissingPlan(t *testing.T) {
 func TestEndOfADrillGivesWayToAFailover(t *testing.T) {
 	d := newDrillEstate(t, false)
 	d.declareDrill()
-	err := runWave(t.Context(), &bytes.Buffer{}, append(d.wave("drill", "--reverse")[2:], d.config), func(e cutover.Event) {
+	c := cutovercmd.NewRun(&term.Streams{In: &bytes.Buffer{}, Out: &bytes.Buffer{}, Err: &bytes.Buffer{}}, func(e cutover.Event) {
 		if e.Kind == cutover.EventChecked {
 			d.expect(0, "", d.failover...)
 			d.commit("b", "on-a", "a.orders", 70)
 		}
 	})
+	c.SilenceErrors, c.SilenceUsage = true, true
+	c.SetArgs(append(d.wave("drill", "--reverse")[2:], d.config, "--yes", "--quiet-period", "40ms"))
+	err := c.ExecuteContext(t.Context())
 	if code := exit.CodeOf(err); code != exit.Refused {
 		t.Errorf("exit %d: %v", code, err)
 	}

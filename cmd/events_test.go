@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/screens"
 )
 
 func TestEventReferenceMatchesTheCode(t *testing.T) {
@@ -38,7 +40,7 @@ func TestEventReferenceMatchesTheCode(t *testing.T) {
 	} {
 		_, section, _ := strings.Cut(page, "\n## "+tt.section+"\n")
 		var got []string
-		for _, row := range tableRows(section, tt.table) {
+		for _, row := range screens.TableRows(section, tt.table) {
 			got = append(got, strings.Split(row[0], ", ")...)
 		}
 		slices.Sort(got)
@@ -73,19 +75,4 @@ func submatches(pattern, text string) (found []string) {
 		found = append(found, m[1])
 	}
 	return found
-}
-
-// tableRows returns the cells, without backticks, of the first Markdown table that begins with this column.
-func tableRows(page, firstColumn string) (rows [][]string) {
-	_, table, _ := strings.Cut(page, "\n| "+firstColumn+" |")
-	_, table, _ = strings.Cut(table, "--- |\n")
-	table, _, _ = strings.Cut(table, "\n\n")
-	for line := range strings.Lines(strings.ReplaceAll(table, "`", "")) {
-		cells := strings.Split(line, "|")[1:]
-		for i := range cells {
-			cells[i] = strings.TrimSpace(cells[i])
-		}
-		rows = append(rows, cells)
-	}
-	return rows
 }

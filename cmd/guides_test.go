@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -143,7 +144,7 @@ func (r *reader) must(err error) {
 }
 
 func (r *reader) startClusters(isFixed bool) {
-	r.clusters = startDemoClusters(r.t, r.scenario, isFixed)
+	r.clusters = program.StartDemoClusters(r.t, r.scenario, isFixed)
 	if err := r.clusters.CreateOffsetsTopics(); err != nil {
 		r.t.Fatal(err)
 	}
@@ -201,7 +202,7 @@ func (r *reader) run(command string) (exitCode int, screen string) {
 func (r *reader) converse(ctx context.Context, c *exec.Cmd) (screen string) {
 	const eraseLine = "\r\x1b[K"
 	host.Need(r.t, host.Terminal())
-	terminal, err := startOnTerminal(c)
+	terminal, err := program.StartOnTerminal(c)
 	r.must(err)
 	defer terminal.Close()
 

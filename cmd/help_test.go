@@ -34,7 +34,7 @@ func TestFormerFlagNames(t *testing.T) {
 	} {
 		path := strings.Fields(tt.command)
 		for _, name := range []string{tt.former, tt.current} {
-			c, _, err := newRoot(&term.Streams{}).Find(path)
+			c, _, err := NewRoot(&term.Streams{}).Find(path)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -73,7 +73,7 @@ func TestOnlyCurrentFlagNamesArePrinted(t *testing.T) {
 
 func TestTopHelpNamesEveryCommand(t *testing.T) {
 	_, help, _ := run("--help")
-	for _, c := range commands(newRoot(&term.Streams{})) {
+	for _, c := range commands(NewRoot(&term.Streams{})) {
 		if c.Name() != "version" && !strings.Contains(help, " "+c.Name()) {
 			t.Errorf("%s is missing:\n%s", c.Name(), help)
 		}

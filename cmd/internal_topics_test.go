@@ -130,7 +130,7 @@ func TestWatchAndItsStateFileShareOnePass(t *testing.T) {
 	ctx, stop := context.WithTimeout(t.Context(), pace.Patience)
 	defer stop()
 	log := &watchLog{stop: stop}
-	root := newRoot(&term.Streams{In: strings.NewReader(""), Out: log, Err: io.Discard, Env: func(string) string { return "" }})
+	root := NewRoot(&term.Streams{In: strings.NewReader(""), Out: log, Err: io.Discard, Env: func(string) string { return "" }})
 	root.SetArgs([]string{"watch", properties, "--mm2-version", "3.9.1", "--state-out", state, "--listen", "127.0.0.1:0"})
 	a.check(root.ExecuteContext(ctx))
 	if !log.hasFinishedBoth() {

@@ -7,10 +7,12 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
 )
 
 func TestFailoverAfterTheWorkerIsLost(t *testing.T) {
-	pair := startDemoClusters(t, "healthy", false)
+	pair := program.StartDemoClusters(t, "healthy", false)
 	t.Chdir(t.TempDir())
 	worker := httptest.NewServer(httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: startConnectWorker(t, pair)}))
 	defer worker.Close()

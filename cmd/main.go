@@ -46,7 +46,7 @@ func Main(args []string, s *term.Streams) (code int) {
 	ctx, printEpilogue := cli.WithEpilogue(ctx)
 	defer printEpilogue(s.Err)
 	defer s.EndProgress()
-	root := newRoot(s)
+	root := NewRoot(s)
 	root.SetArgs(args)
 	err := execute(output.WithStream(ctx, &events), root, args)
 	if lost := s.FirstWriteError(); err == nil && lost != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
 )
 
 var (
@@ -162,7 +163,7 @@ func newWorkspace(t *testing.T) *workspace {
 			t.Fatal(err)
 		}
 	}
-	pair := startDemoClusters(t, "healthy", false)
+	pair := program.StartDemoClusters(t, "healthy", false)
 	originals := t.TempDir()
 	worker := httptest.NewServer(connectWorker(originals))
 	t.Cleanup(worker.Close)

@@ -24,7 +24,7 @@ func TestCommandsHaveTheOptionsThatTheyOffer(t *testing.T) {
 	}
 	offers := map[string][]option.Option{"translate": all, "cutover check": cutover.Options, "cutover run": cutover.Options}
 	for name, offered := range offers {
-		command, _, err := newRoot(&term.Streams{}).Find(strings.Fields(name))
+		command, _, err := NewRoot(&term.Streams{}).Find(strings.Fields(name))
 		if err != nil {
 			t.Fatal(err)
 		}

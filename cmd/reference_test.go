@@ -73,7 +73,7 @@ func commands(c *cobra.Command) (out []*cobra.Command) {
 }
 
 func allCommands() []*cobra.Command {
-	root := newRoot(&term.Streams{Env: func(string) string { return "" }})
+	root := NewRoot(&term.Streams{Env: func(string) string { return "" }})
 	root.InitDefaultHelpFlag()
 	root.InitDefaultVersionFlag()
 	out := []*cobra.Command{root}

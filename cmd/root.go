@@ -23,7 +23,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-func newRoot(s *term.Streams) *cobra.Command {
+// NewRoot returns the tree of all commands.
+func NewRoot(s *term.Streams) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "mm2doctor",
 		Short: "Diagnose MirrorMaker 2 offset replication and translate consumer offsets",

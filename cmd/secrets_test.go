@@ -25,6 +25,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
 )
 
 const markedLogin = "admin:MARKED0"
@@ -42,7 +43,7 @@ type markedInputs struct {
 }
 
 func newMarkedInputs(t *testing.T) markedInputs {
-	pair := startDemoClusters(t, "healthy", false)
+	pair := program.StartDemoClusters(t, "healthy", false)
 	archive, err := txtar.ParseFile("testdata/marked_secrets.inputs")
 	if err != nil {
 		t.Fatal(err)

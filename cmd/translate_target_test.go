@@ -4,24 +4,26 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
-	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 // startPairWithGroup returns the target, and the flags for two clusters with the same record and a group that has read it on the source.
 func startPairWithGroup(t *testing.T, group string) (target *kfake.Cluster, flags []string) {
 	t.Helper()
+	produced := time.Now().Add(-time.Hour)
 	for _, role := range []string{"source", "target"} {
 		c := fakekafka.Start(t, kfake.ClusterID(role), kfake.SeedTopics(1, "orders", "__consumer_offsets"))
 		client := fakekafka.Client(t, c.ListenAddrs())
 		defer client.Close()
-		fakekafka.Produce(t, client, &kgo.Record{Topic: "orders", Value: []byte("x"), Timestamp: seriesBegin})
+		fakekafka.Produce(t, client, &kgo.Record{Topic: "orders", Value: []byte("x"), Timestamp: produced})
 		if role == "source" {
 			fakekafka.Commit(t, kadm.NewClient(client), group, fakekafka.Offset("orders", 0, 1))
 		}

@@ -151,7 +151,7 @@ func (e *twoFlows) serve(args ...string) (log, metrics func() string) {
 	out := &serviceLog{}
 	var running sync.WaitGroup
 	running.Go(func() {
-		root := newRoot(&term.Streams{Out: out, Err: out, Env: os.Getenv})
+		root := NewRoot(&term.Streams{Out: out, Err: out, Env: os.Getenv})
 		// The services have a short --timeout by default. A later flag overrides an earlier one.
 		root.SetArgs(slices.Concat(args[:1], []string{"--timeout", patience}, args[1:], []string{e.config, "--state-out", e.state, "--listen", "127.0.0.1:0"}))
 		fmt.Fprintln(out, root.ExecuteContext(e.Context()))

@@ -6,7 +6,7 @@
 install gcc gcc libc6-dev
 # By default every process sleeps for a second as it exits, and the tests of cmd start hundreds.
 export GORACE=atexit_sleep_ms=10
-packages=(./cmd)
+packages=(./cmd ./cmd/scripts)
 if [ "$part" -eq 1 ]; then
   packages=(./cmd/internal/... ./diagnose/watch ./translate/{apply,compare/...,cutover,fetch,follow,history,operations}
     ./internal/{demo,input,kube,security,serialqueue,session,collect,snapshot/logs,wire} ./fixtures/simulation/network)

@@ -1,4 +1,4 @@
-package cmd
+package scripts
 
 import (
 	"bytes"
@@ -26,14 +26,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
-	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
 )
 
 // scriptEnv holds the clusters and proxies that one script has started.
 type scriptEnv struct {
 	ctx     context.Context
-	pair    *runningPair // the last of pairs, unless it was stopped
-	pairs   []*runningPair
+	pair    *program.RunningPair // the last of pairs, unless it was stopped
+	pairs   []*program.RunningPair
 	brokers []*kfake.Cluster
 	proxies map[string]*proxy
 }
@@ -50,49 +50,14 @@ func (s *scriptEnv) close() (err error) {
 		b.Close()
 	}
 	for _, p := range s.pairs {
-		err = errors.Join(err, p.stop())
+		err = errors.Join(err, p.Stop())
 	}
 	return err
 }
 
-// runningPair is a demo pair that emits heartbeats. Without them, MirrorMaker 2 would seem to be down in a slow script.
-type runningPair struct {
-	*demo.ClusterPair
-	stop func() error // closes the pair, and returns the error of a heartbeat; it may be called again
-}
-
-func startRunningPair(ctx context.Context, scenario string, isFixed bool) (*runningPair, error) {
-	p, err := demo.StartScenario(ctx, scenario, isFixed)
-	if err != nil {
-		return nil, err
-	}
-	emitting, cancel := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	go func() { ended <- p.EmitHeartbeats(emitting) }()
-	return &runningPair{p, sync.OnceValue(func() error {
-		defer p.Close()
-		cancel()
-		return <-ended
-	})}, nil
-}
-
-// startDemoClusters starts a runningPair for the rest of a test.
-func startDemoClusters(t *testing.T, scenario string, isFixed bool) *demo.ClusterPair {
-	p, err := startRunningPair(t.Context(), scenario, isFixed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := p.stop(); err != nil {
-			t.Error(err)
-		}
-	})
-	return p.ClusterPair
-}
-
 func pair(ts *testscript.TestScript, _ bool, args []string) {
 	s := scriptEnvOf(ts)
-	p, err := startRunningPair(s.ctx, args[0], slices.Contains(args, "fixed"))
+	p, err := program.StartRunningPair(s.ctx, args[0], slices.Contains(args, "fixed"))
 	ts.Check(err)
 	s.pair, s.pairs = p, append(s.pairs, p)
 	b, err := os.ReadFile(p.PropertiesPath)
@@ -104,7 +69,7 @@ func pair(ts *testscript.TestScript, _ bool, args []string) {
 
 func stop(ts *testscript.TestScript, _ bool, _ []string) {
 	s := scriptEnvOf(ts)
-	ts.Check(s.pair.stop())
+	ts.Check(s.pair.Stop())
 	s.pair = nil
 }
 
@@ -304,11 +269,11 @@ func (p *proxy) die() {
 
 func TestPairOfAScriptEmitsHeartbeats(t *testing.T) {
 	t.Parallel()
-	p, err := startRunningPair(t.Context(), "healthy", false)
+	p, err := program.StartRunningPair(t.Context(), "healthy", false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer p.stop()
+	defer p.Stop()
 	next := kgo.NewOffset().AtEnd()
 	consumer := fakekafka.Client(t, p.TargetAddrs, kgo.ConsumeTopics("heartbeats"), kgo.ConsumeResetOffset(next))
 	ctx, cancel := context.WithTimeout(t.Context(), pace.Patience)

@@ -1,4 +1,4 @@
-package cmd
+package scripts
 
 import (
 	"bytes"
@@ -184,7 +184,7 @@ func amend(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 func fits(ts *testscript.TestScript, _ bool, args []string) {
-	s := schemas.Compile(ts, "../docs/schema", args[0]+".schema.json", false)
+	s := schemas.Compile(ts, "../../docs/schema", args[0]+".schema.json", false)
 	v, err := jsonschema.UnmarshalJSON(strings.NewReader(ts.ReadFile("stdout")))
 	ts.Check(err)
 	ts.Check(s.Validate(v))

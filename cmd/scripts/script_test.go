@@ -1,4 +1,4 @@
-package cmd
+package scripts
 
 import (
 	"encoding/json"

@@ -1,4 +1,4 @@
-package cmd
+package scripts
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/docs"
-	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/screens"
 )
 
 type verdictRow struct {
@@ -26,7 +26,7 @@ type verdictRow struct {
 var verdictTable = sync.OnceValue(func() (rows []verdictRow) {
 	page, _ := docs.Pages.ReadFile("verdicts.md") // TestVerdictTable fails without it
 	command := ""
-	for _, cells := range tableRows(string(page), "command") {
+	for _, cells := range screens.TableRows(string(page), "command") {
 		command = cmp.Or(cells[0], command)
 		rows = append(rows, verdictRow{command, cells[1], strings.Split(cells[2], ", "), strings.Split(cells[3], ", ")})
 	}
@@ -61,7 +61,7 @@ func TestVerdictTable(t *testing.T) {
 // checkVerdict compares what a run has printed with docs/verdicts.md. Every run of a script goes through it.
 func checkVerdict(args []string, code int, out string) error {
 	command := commandInTable(args)
-	if code == exit.Usage || command == "records" || slices.Contains(args, helpAll) {
+	if code == exit.Usage || command == "records" || slices.Contains(args, "--help-all") {
 		return nil
 	}
 	var word, verdict string
@@ -88,7 +88,7 @@ func checkVerdict(args []string, code int, out string) error {
 }
 
 // commandTrees saves building all commands for each line of a script. Two tests cannot share a tree, because Find changes it.
-var commandTrees = sync.Pool{New: func() any { return newRoot(&term.Streams{}) }}
+var commandTrees = sync.Pool{New: func() any { return newRoot() }}
 
 func commandInTable(args []string) string {
 	root := commandTrees.Get().(*cobra.Command)

@@ -1,4 +1,4 @@
-package cmd
+package scripts
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -38,7 +39,7 @@ func TestCopiers(t *testing.T) {
 				*addrs = c.ListenAddrs()
 				e.Setenv(name, c.ListenAddrs()[0])
 			}
-			e.Values[scriptEnvKey{}] = &scriptEnv{ctx: t.Context(), pair: &runningPair{ClusterPair: p}}
+			e.Values[scriptEnvKey{}] = &scriptEnv{ctx: t.Context(), pair: &program.RunningPair{ClusterPair: p}}
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){

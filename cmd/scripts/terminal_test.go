@@ -1,4 +1,4 @@
-package cmd
+package scripts
 
 import (
 	"bytes"
@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
 )
 
 // onTerminal runs a command on a pseudo-terminal and types text at the first prompt ("^C" interrupts). It returns all output,
 // without carriage returns.
 func onTerminal(c *exec.Cmd, text string) (string, error) {
-	m, err := startOnTerminal(c)
+	m, err := program.StartOnTerminal(c)
 	if err != nil {
 		return "", err
 	}
