@@ -153,3 +153,15 @@ func TestFormat6HasDrillsThatMoveNobody(t *testing.T) {
 		t.Errorf("%+v, on %s, %d moves", drill, h.Location("app-00"), len(h.Written))
 	}
 }
+
+func TestFormat7HasExportsAndTheirReplay(t *testing.T) {
+	store := Store{Dir: "../../fixtures/recorded/formats/7"}
+	waves, err := store.Waves()
+	if err != nil {
+		t.Fatal(err)
+	}
+	left := store.LeftBehindByMove(waves).Of(waves[0].Moves[0])
+	if left == nil || left.From != "prod" || left.Records().Min != 84 || !left.IsSaved() || left.Replay != "replayed" {
+		t.Errorf("%+v", left)
+	}
+}

@@ -266,3 +266,17 @@ func TestFormatWithDrills(t *testing.T) {
 		t.Errorf("format %d: %+v", s.SchemaVersion, drills)
 	}
 }
+
+func TestFormatWithRecordsLeftBehind(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/7/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if left := s.Flows[0].Moves.LastLeftOn("a"); s.SchemaVersion != 7 || !left.AwaitsReplay() {
+		t.Errorf("format %d: %+v", s.SchemaVersion, left)
+	}
+}
