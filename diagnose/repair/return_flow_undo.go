@@ -28,10 +28,15 @@ func (r *ReturnFlow) protectOtherWaves(steps []finding.FixStep) {
 			step.Undo = r.undoOfExclusion()
 		case r.Flow.RunsOnConnect() && step.HasUndo(): // after an interruption, any step may be the first to be undone
 			step.UndoProgram = chain(guards, step.UndoProgram)
-		case len(step.Properties) > 0:
+		case len(step.Properties) > 0 && !r.editsOpposite(*step):
 			step.Undo = r.undoInPropertiesFile(step.Undo)
 		}
 	}
+}
+
+// editsOpposite is true of the step that disables the opposite flow, whose undo has nothing to do with topics.
+func (r *ReturnFlow) editsOpposite(step finding.FixStep) bool {
+	return r.Opposite != nil && strings.HasPrefix(step.Properties[0].Name, r.Opposite.Name()+".")
 }
 
 // expectNoLaterWave holds while the return flow's filters are as these steps found them or left them.

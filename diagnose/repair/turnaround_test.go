@@ -78,3 +78,23 @@ func TestPermissionsNoteHoldsInBothDirections(t *testing.T) {
 		}
 	}
 }
+
+func TestUndoOfDisablingTheReturnFlowEditsNoFilter(t *testing.T) {
+	dedicated := func(source, target string, settings ...snapshot.ConfigEntry) snapshot.Flow {
+		config := snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: settings})
+		return snapshot.Flow{Source: source, Target: target, Mode: mm2.ModeDedicated, File: "mm2.properties", FileConfig: config}
+	}
+	flows := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{
+		dedicated("a", "b", snapshot.ConfigEntry{Key: mm2.KeyTopics, Value: ".*"}, snapshot.ConfigEntry{Key: mm2.KeyTopicsExclude, Value: "orders"}),
+		dedicated("b", "a", snapshot.ConfigEntry{Key: mm2.KeyTopics, Value: "orders"}),
+	}}).Flows
+	change := afterFailback()
+	change.Flow, change.Opposite, change.Topics.Flow, change.Topics.Opposite = flows[0], flows[1], flows[0], flows[1]
+	undos := map[string]string{}
+	for _, step := range change.Fix().Steps {
+		undos[step.Text] = step.Undo
+	}
+	if undo := undos["disable b->a"]; undo != "remove the setting, and restart MirrorMaker 2" {
+		t.Errorf("%q", undos)
+	}
+}
