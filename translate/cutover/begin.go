@@ -114,7 +114,7 @@ func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 		TakesAll:        r.takesAll,
 		Accepted:        recorded(ready.Accepted),
 		Unavoidable:     recorded(ready.Unavoidable),
-		Notes:           ready.Notes,
+		Notes:           ready.NotesExcept(NoteResumingFlow),
 		Streams:         ready.Streams,
 		UsesReturnFlow:  ready.usesReturnFlow,
 		Times:           history.Times{Started: started, Checked: r.history.NextTime(r.Now())},

@@ -122,7 +122,9 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 		return obstacles, nil
 	}
 	if !r.IsRehearsal {
-		ready.note(resumingFlowNotes(f)...)
+		for _, note := range resumingFlowNotes(f) {
+			ready.noteAs(NoteResumingFlow, note)
+		}
 		return obstacles, nil
 	}
 

@@ -9,8 +9,9 @@ import (
 type NoteKind int
 
 const (
-	NoteStateAge  NoteKind = iota + 1 // Offsets.SavedAt has the same fact
-	NoteRehearsal                     // it describes the real failover, and matters once no obstacle is left
+	NoteStateAge     NoteKind = iota + 1 // Offsets.SavedAt has the same fact
+	NoteRehearsal                        // it describes the real failover, and matters once no obstacle is left
+	NoteResumingFlow                     // it asks for an action, and is soon out of date
 )
 
 func (r *Readiness) note(notes ...string) { r.Notes = append(r.Notes, notes...) }
