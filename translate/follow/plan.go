@@ -55,7 +55,23 @@ func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time
 	maps.DeleteFunc(sel.TopicMap, func(topic, to string) bool {
 		return !f.source.has(topic) || sel.TargetCandidates != nil && !f.target.has(to)
 	})
-	return planner.NewDraft(f.snapshotWith(sources, targets, now), sel)
+	return planner.NewDraft(f.withRecordsLeftBehind(f.snapshotWith(sources, targets, now)), sel)
+}
+
+// withRecordsLeftBehind adds what the history has learned about such records since follow started.
+func (f *Follower) withRecordsLeftBehind(s *snapshot.Snapshot) *snapshot.Snapshot {
+	if f.pair == nil || f.pair.Moves == nil || len(f.pair.Moves.LeftBehind) == 0 {
+		return s
+	}
+	s.Flows = slices.Clone(s.Flows)
+	for i := range s.Flows {
+		if own := &s.Flows[i]; own.Source == f.pair.Source && own.Target == f.pair.Target {
+			moves := *cmp.Or(own.Moves, &snapshot.RecordedMoves{})
+			moves.LeftBehind = f.pair.Moves.LeftBehind
+			own.Moves = &moves
+		}
+	}
+	return s
 }
 
 func (f *Follower) snapshotWith(sources, targets []snapshot.Group, now time.Time) *snapshot.Snapshot {
