@@ -43,6 +43,6 @@ func (o *cutoverRunOptions) recordReplay(name string, isJSON bool) error {
 		out.Headline("DONE", term.StyleWarning, "the replay is recorded as declined; nothing was written to Kafka")
 		out.Field(layout.Field{Label: "skipped", Text: finding.ListPassed(left.Passed, finding.MaxListedPassed)})
 	}
-	out.Field(layout.Field{Label: "next", Text: "See what is left to do:", Command: o.commandLine([]string{"status"}, nil)})
+	out.Field(layout.Field{Label: "next", Text: "See what is left to do:", Command: o.statusCommandLine()})
 	return out.Flush(o.Streams.Out)
 }
