@@ -42,7 +42,7 @@ func TestSkipRefusals(t *testing.T) {
 			changes: changes{secondGroup("refunds")},
 			sel:     planner.Selection{Options: plan.Options{MaxDuplicates: 10}},
 			lookup:  heldAt350,
-			says:    "covers the costliest offset",
+			says:    "is enough for every partition",
 		},
 		{
 			name:    "costly safe offset of a streams group",

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -22,6 +23,9 @@ func TestEveryTaskKindHasWording(t *testing.T) {
 	}
 	for _, match := range constants {
 		task := &cutover.Task{Kind: history.TaskKind(match[1]), From: "a", To: "b"}
+		if task.Kind == history.TaskReplayLost {
+			task.Replay = &cutover.Replay{LeftBehind: &snapshot.LeftBehind{From: "a", To: "b"}}
+		}
 		if describeTask(task, Options{}) == "" {
 			t.Errorf("task kind %q has no wording", task.Kind)
 		}
