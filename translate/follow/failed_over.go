@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // This file decides whether a group that was last used on the target is back on the source. A change of its source
@@ -99,20 +98,6 @@ func (g *group) hasProgressOnTarget(target []wire.CommittedOffset) bool {
 		i, found := findCommitted(target, t.TargetTopic, t.Partition)
 		return found && target[i].Offset != t.Target && g.authorOf(target[i], false).Is(committer.Consumer)
 	})
-}
-
-// consumedBeforeLeaving returns the offset at which the group's consumers stopped on the target, if a recorded move has taken
-// it from there, and otherwise 0. They have read what lies below, also the records that never reached the source.
-func (f *Follower) consumedBeforeLeaving(x *planner.TranslationRequest) int64 {
-	g := f.groups[x.Group]
-	hasLeftTarget := f.pair != nil && f.pair.Moves.HasReturned(g.id)
-	if !hasLeftTarget || g.hasFailedOver || f.pair.Drills.Of(g.id) != nil { // the commit may be that of a test
-		return 0
-	}
-	if i, found := findCommitted(g.target, x.To.Topic, x.To.Partition); found && g.isConsumerCommit(g.target[i]) {
-		return g.target[i].Offset
-	}
-	return 0
 }
 
 // holdIfAdvanced is for changed source offsets that do not show a return. Members may have run on the target without a

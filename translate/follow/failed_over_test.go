@@ -165,12 +165,13 @@ func TestGroupThatExpiresAfterADrillIsWrittenAgain(t *testing.T) {
 }
 
 // The target has 20 records that never reached the source, and the group had read 15 of them before it was failed over.
-func TestRecordsConsumedBeforeAFailoverAreNotSkipped(t *testing.T) {
+// The log may have been truncated since, so neither its commit there nor a recorded move shows what it has read.
+func TestCommitOnTheTargetAloneDoesNotPassRecords(t *testing.T) {
 	for name, tc := range map[string]struct {
 		moves *snapshot.RecordedMoves
 		want  State
 	}{
-		"recorded":     {&snapshot.RecordedMoves{Returned: []string{"billing"}}, StateInexact},
+		"recorded":     {&snapshot.RecordedMoves{Returned: []string{"billing"}}, StateWouldSkipRecords},
 		"not recorded": {nil, StateWouldSkipRecords},
 	} {
 		t.Run(name, func(t *testing.T) {

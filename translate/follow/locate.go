@@ -47,7 +47,7 @@ func (f *Follower) translateOffsets(
 			p.PartitionPair = new(*p.PartitionPair)
 			p.AllPartitionOffsets, p.Syncs.Replication.IsRepartitioned = nil, false
 		}
-		p.ConsumedOnTarget = max(f.consumedOnTarget(p), f.consumedBeforeLeaving(p))
+		p.ConsumedOnTarget = f.consumedOnTarget(p)
 		p.Tolerance = f.toleranceFor(p)
 		p.HasStaleEpoch = p.HasStaleEpoch || f.hasStaleEpoch(p)
 		if isTimeReached(f.groups[p.Group].recheckAt, now) {
