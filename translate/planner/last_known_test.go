@@ -3,6 +3,8 @@ package planner_test
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
@@ -195,4 +197,24 @@ func TestStateFileOfALostSource(t *testing.T) {
 			says:    "a.orders was recreated",
 		},
 	})
+}
+
+// The file holds the group at 300 for records that it has read. Its commit of 380 translates to 380, so 400 cannot be at 450.
+func TestHoldInVainStillLimitsTheCheckpoint(t *testing.T) {
+	held := fromEntry(func(e *statefile.Entry) {
+		e.Offset, e.Target, e.Time, e.Obstacle = 380, 300, snapshotTime-10*minute, proof.Unaccounted
+		e.Harm.Hold = account.Obstacle{Kind: proof.Unaccounted, Proposed: 380}
+	})
+	held.Options.AllowRewind = true
+	hasRead := func(r planner.TranslationRequest) planner.TranslationResult {
+		result := notFound(r)
+		result.ConsumedRanges = ledger.Ranges{{End: 350}}
+		return result
+	}
+	for downstream, want := range map[int64]int64{400: 400, 450: 300} {
+		p := build(t, snapshotWith(oneOffset, sourceLost, checkpointAt(400, downstream)), held, hasRead)
+		if row := groupOf(t, p, "payments").Rows[0]; row.TargetOffset == nil || *row.TargetOffset != want {
+			t.Errorf("with a checkpoint at %d: %+v", downstream, row)
+		}
+	}
 }

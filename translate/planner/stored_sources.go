@@ -161,8 +161,14 @@ func (d *Draft) isTargetKnownIntact(x *rowDraft, entry *statefile.Entry) bool {
 // was saved raise that limit by their number.
 func (d *Draft) advancesBeyondStored(x *rowDraft, t *TranslationResult, offset int64) bool {
 	entry := d.storedTranslation(x)
-	if entry == nil || x.isHeldInVain(t, entry) {
+	if entry == nil {
 		return false
+	}
+	if x.isHeldInVain(t, entry) {
+		if entry.Harm.Hold.Kind != proof.Unaccounted { // the file lacks the offset that was first proposed
+			return false
+		}
+		entry = beyondTargetOnly(entry)
 	}
 	targetAdvance := offset - entry.CountedTarget()
 	sourceAdvance := x.row.SourceOffset() - entry.Offset

@@ -190,8 +190,9 @@ func (p *Entry) CountedTarget() int64 {
 
 // IsForItsGroupOnly reports whether Target lies above records that the entry's group consumed before the source lost
 // them. Another group with the same source offset may never have seen those records, and would skip them.
+// The same holds for records left behind that this group was allowed to pass.
 func (p *Entry) IsForItsGroupOnly() bool {
-	return p.TruncatedCommit > 0 || p.Assumptions&proof.AssumeConsumedEarlier != 0
+	return p.TruncatedCommit > 0 || p.Assumptions&(proof.AssumeConsumedEarlier|proof.AssumeLeftBehindNotNeeded) != 0
 }
 
 // ConsumedOnTarget returns a target offset below which the entry's group has certainly consumed everything, or 0. It is
