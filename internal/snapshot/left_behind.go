@@ -34,6 +34,9 @@ type LeftRange struct {
 	// StaysBehind is set once replication has to go on above the range. That is so after a failback if the topic has the
 	// same name on both clusters, since the records that came back follow the range.
 	StaysBehind bool `json:"staysBehind,omitempty"`
+	// IsObsolete is set if the topic was recreated on either cluster, so that the offsets explain nothing. Groups that have
+	// passed the records still lack them.
+	IsObsolete bool `json:"obsolete,omitempty"`
 	// The IDs of the topic on both clusters at the failback (KIP-516); either may be empty.
 	TopicID, TargetTopicID string `json:"-"`
 }
@@ -79,7 +82,7 @@ func (l *LeftBehind) AwaitsReplay() bool { return l.OffersReplay() && l.Replay =
 // RangeIn returns the range in a partition, or nil.
 func (l *LeftBehind) RangeIn(tp kafka.TopicPartition) *LeftRange {
 	for i := range l.Ranges {
-		if r := &l.Ranges[i]; r.Partition == tp.Partition && r.Topic == tp.Topic {
+		if r := &l.Ranges[i]; r.Partition == tp.Partition && r.Topic == tp.Topic && !r.IsObsolete {
 			return r
 		}
 	}
@@ -104,6 +107,16 @@ func (m *RecordedMoves) LastLeftOn(alias string) (last *LeftBehind) {
 	for i := 0; m != nil && i < len(m.LeftBehind); i++ {
 		if m.LeftBehind[i].From == alias {
 			last = &m.LeftBehind[i]
+		}
+	}
+	return last
+}
+
+// AwaitingReplayOn returns the last failover from a cluster whose records await their replay, or nil. m may be nil.
+func (m *RecordedMoves) AwaitingReplayOn(alias string) (last *LeftBehind) {
+	for i := 0; m != nil && i < len(m.LeftBehind); i++ {
+		if l := &m.LeftBehind[i]; l.From == alias && l.AwaitsReplay() {
+			last = l
 		}
 	}
 	return last

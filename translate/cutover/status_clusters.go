@@ -110,7 +110,7 @@ func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) hi
 		HasLoop:  s.HasLoop(),
 	}
 	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
-		state.LeftBehind = append(state.LeftBehind, r.history.LeftBehind(alias))
+		state.LeftBehind = append(state.LeftBehind, r.history.LeftBehindToReport(alias)...)
 	}
 	for alias, here := range seen {
 		state.Clusters[alias] = history.ClusterState{

@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -102,7 +103,11 @@ func (o *outage) exported(store Store) map[string]ExportedTopic {
 
 	name := o.last().Wave.ExportFile(o.last().Move)
 	for _, dir := range append([]string{"."}, store.Dirs()...) {
-		found, err := readFile(filepath.Join(dir, name), compare.ReadExport)
+		path := filepath.Join(dir, name)
+		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe would block
+			continue
+		}
+		found, err := readFile(path, compare.ReadExport)
 		if err != nil { // the file is only one of the sources of what is known
 			continue
 		}
@@ -156,12 +161,22 @@ func (s Store) RecordExport(f ComparedFlow, x SavedExport) error {
 	}
 	o := outages[len(outages)-1]
 	return s.updateMove(o.last(), func(m *Move) {
+		m.forgetFile(x.File)
 		for _, moved := range o.topics() {
 			if i := slices.IndexFunc(x.Topics, func(t compare.TopicResult) bool { return t.Topic == moved.Topic }); i >= 0 {
 				m.addExport(ExportedTopic{Topic: moved.Topic, File: x.File, Time: x.Time.UTC(), Partitions: o.summarize(moved, x.Topics[i])})
 			}
 		}
 	})
+}
+
+// forgetFile is for a file that has been replaced. What it had is still known to be left behind, but is no longer saved.
+func (m *Move) forgetFile(file string) {
+	for i := range m.Exported {
+		if filepath.Clean(m.Exported[i].File) == filepath.Clean(file) {
+			m.Exported[i].File = ""
+		}
+	}
 }
 
 // addExport keeps an earlier export that has found more. Records that were replicated or deleted since were still left behind.
@@ -179,12 +194,18 @@ func (m *Move) addExport(t ExportedTopic) {
 // what is then known of those records.
 func (s Store) RecordReplay(w *Wave, waves []*Wave, replay Replay) (*snapshot.LeftBehind, error) {
 	h := New(s, waves, mm2.ParseFlowID(w.Flow))
-	for _, o := range slices.Backward(h.outages()) {
+	// The last failover that awaits an answer gets it. If none does, the last answer is changed.
+	var answered *outage
+	var left *snapshot.LeftBehind
+	for _, o := range h.outages() {
 		isOfWave := slices.ContainsFunc(slices.Concat(o.failovers, o.failbacks), func(e Entry) bool { return e.Wave == w })
-		if left := h.leftBehindBy(o); isOfWave && left.OffersReplay() {
-			left.Replay = replay.Answer
-			return left, s.updateMove(o.last(), func(m *Move) { m.Replay = &replay })
+		if own := h.leftBehindBy(o); isOfWave && own.OffersReplay() && (own.AwaitsReplay() || !left.AwaitsReplay()) {
+			answered, left = o, own
 		}
+	}
+	if answered != nil {
+		left.Replay = replay.Answer
+		return left, s.updateMove(answered.last(), func(m *Move) { m.Replay = &replay })
 	}
 	return nil, problem.Errorf(problem.WriteRefused, "no group of wave %s has passed records that a failover left behind, so "+
 		"there is no replay to record; mm2doctor cutover status shows what is left to do", w.Name)
@@ -208,7 +229,8 @@ func (s Store) updateMove(e Entry, change func(*Move)) error {
 	change(w.Moves[e.Number-1])
 	w.SchemaVersion = WaveFormat
 	if err := s.Save(w); err != nil {
-		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", s.WavePath(name), err)
+		return problem.Errorf(problem.WriteRefused, "saving %s: %w; make its directory writable or free some space, and try again",
+			s.WavePath(name), err)
 	}
 	return nil
 }

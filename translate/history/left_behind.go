@@ -27,7 +27,25 @@ func (h *History) LeftBehind(alias string) *snapshot.LeftBehind {
 	return nil
 }
 
-// LeftBehindByMove has the same for failovers, and for the failbacks that have followed them. Its key is the time of the
+// LeftBehindToReport returns the result of LeftBehind. Before it comes the last of the earlier failovers whose records
+// await their replay, unless those of the last failover do. RecordReplay takes them in that order.
+func (h *History) LeftBehindToReport(alias string) []*snapshot.LeftBehind {
+	last := h.LeftBehind(alias)
+	if last.AwaitsReplay() {
+		return []*snapshot.LeftBehind{last}
+	}
+	for _, o := range slices.Backward(h.outages()) {
+		if o.last().From.Alias != alias {
+			continue
+		}
+		if earlier := h.leftBehindBy(o); earlier.AwaitsReplay() {
+			return []*snapshot.LeftBehind{earlier, last}
+		}
+	}
+	return []*snapshot.LeftBehind{last}
+}
+
+// LeftBehindByMove has what is known for failovers, and for the failbacks that have followed them. Its key is the time of the
 // move's write in nanoseconds, which stays the same when the waves are read again.
 type LeftBehindByMove map[int64]*snapshot.LeftBehind
 
@@ -58,7 +76,7 @@ func (s Store) LeftBehindByMove(waves []*Wave) LeftBehindByMove {
 type leftBehindCache map[*Move]*snapshot.LeftBehind
 
 // leftBehindAlong returns the failovers in either direction that are known to have left records in the topics that a
-// flow's clusters have now.
+// flow's clusters have now, or whose records await their replay.
 func (h *History) leftBehindAlong(f *flow.Flow, cache leftBehindCache) (all []snapshot.LeftBehind) {
 	clusters := map[string]*flow.Cluster{f.Source: f.Src, f.Target: f.Dst}
 	for _, o := range h.outages() {
@@ -75,7 +93,14 @@ func (h *History) leftBehindAlong(f *flow.Flow, cache leftBehindCache) (all []sn
 			return differs(r.TopicID, clusters[known.From].TopicID(r.Topic)) || differs(r.TargetTopicID, clusters[known.To].TopicID(r.Topic))
 		}
 		left := *known
-		if left.Ranges = slices.DeleteFunc(slices.Clone(left.Ranges), wasRecreated); len(left.Ranges) > 0 {
+		left.Ranges = slices.Clone(left.Ranges)
+		for i, r := range left.Ranges {
+			left.Ranges[i].IsObsolete = wasRecreated(r)
+		}
+		if !left.AwaitsReplay() {
+			left.Ranges = slices.DeleteFunc(left.Ranges, wasRecreated)
+		}
+		if len(left.Ranges) > 0 {
 			all = append(all, left)
 		}
 	}
@@ -108,7 +133,7 @@ func (h *History) leftBehindBy(o *outage) *snapshot.LeftBehind {
 			r.TopicID, r.TargetTopicID = found.ids[moved.Topic][0], found.ids[moved.Topic][1]
 			left.Ranges = append(left.Ranges, r)
 		}
-		if export.records() > 0 {
+		if export.records() > 0 && export.File != "" {
 			left.Files = append(left.Files, export.File)
 		}
 		left.IsCounted = left.IsCounted && isExported && isConclusive(moved, export)
@@ -137,11 +162,12 @@ func rangesOf(moved TopicMove, export ExportedTopic, found map[int32]loss.LeftRa
 	for _, p := range export.Partitions {
 		own, isFound := found[p.Partition]
 		// Producers may have written since the export.
-		hasLaterRecords := own.IsLocated && own.Source.End > max(p.ComparedTo, p.Left.Source.End)
+		hasLaterRecords := own.IsLocated && own.Source.End > max(p.ComparedTo, p.Left.Source.End) ||
+			p.ComparedTo > 0 && own.Records.Min > max(0, p.ComparedTo-own.Source.Start) // more than the compared offsets can hold
 		switch {
 		case isFound && (hasLaterRecords || p.ComparedTo == 0 && p.Left.Records.Min == 0):
 		case p.Left.Records.Min > 0:
-			byPartition[p.Partition] = snapshot.LeftRange{LeftRange: p.Left, IsSaved: true}
+			byPartition[p.Partition] = snapshot.LeftRange{LeftRange: p.Left, IsSaved: export.File != ""}
 		default: // as in a compacted topic, if the target has newer values of all their keys
 			delete(byPartition, p.Partition)
 		}
@@ -161,7 +187,7 @@ type failbackFindings struct {
 	skipped map[string]map[kafka.TopicPartition]loss.Count
 }
 
-// findingsOfFailbacks leaves out a plan that cannot be read. PlanErrors reports that.
+// findingsOfFailbacks falls back on the totals of a move whose plan cannot be read.
 func (h *History) findingsOfFailbacks(o *outage) failbackFindings {
 	found := failbackFindings{map[string]map[int32]loss.LeftRange{}, map[string][2]string{}, map[string]map[kafka.TopicPartition]loss.Count{}}
 	keepsName := func(t TopicMove) bool { return t.Topic == t.TargetTopic }
@@ -171,6 +197,7 @@ func (h *History) findingsOfFailbacks(o *outage) failbackFindings {
 	for _, e := range o.failbacks {
 		stored, undone := h.PlanOf(e), e.NamesIn(RolledBackOffsets)
 		if stored.Err != nil {
+			found.addTotals(e.Move)
 			continue
 		}
 		for g, row := range stored.Rows() {
@@ -217,6 +244,16 @@ func (f failbackFindings) add(group string, tp kafka.TopicPartition, left *plan.
 	}
 	if left.IsPassed {
 		f.skipped[group][tp] = left.Unread
+	}
+}
+
+// addTotals allows for any group of a failback to have passed all the records that the move has skipped.
+func (f failbackFindings) addTotals(m *Move) {
+	if m.Offsets == nil || m.Offsets.MaxSkipped == 0 {
+		return
+	}
+	for _, g := range m.Groups {
+		f.skipped[g.ID] = map[kafka.TopicPartition]loss.Count{{}: {Max: m.Offsets.MaxSkipped}}
 	}
 }
 

@@ -7,9 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -56,6 +60,85 @@ func TestAnotherProducersRecordsAreNotLeftBehind(t *testing.T) {
 	h := earlierRelease(t)
 	h.PlanOf(h.Written[1]).NamesLeftBehind = true
 	if left := h.LeftBehind("a"); left != nil {
+		t.Errorf("%+v", left)
+	}
+}
+
+// again returns h after further moves, an hour apart.
+func again(h *History, moves ...*Move) *History {
+	w := h.Waves[0]
+	for _, m := range moves {
+		m.Times.Written = w.Moves[len(w.Moves)-1].Times.Written.Add(time.Hour)
+		w.Moves = append(w.Moves, m)
+	}
+	later := New(h.store, h.Waves, mm2.ParseFlowID("a->b"))
+	later.plans = h.plans
+	return later
+}
+
+func TestSecondFailoverKeepsThePendingReplay(t *testing.T) {
+	h := earlierRelease(t)
+	second := *h.Written[0].Move
+	h = again(h, &second)
+	tasks := replayTasks(PairState{LeftBehind: h.LeftBehindToReport("a")})
+	if len(tasks) != 1 || fmt.Sprint(tasks[0].LeftBehind.Passed) != "[{slow {13 13}}]" {
+		t.Errorf("%+v", tasks)
+	}
+}
+
+func TestRecreatedTopicKeepsThePendingReplay(t *testing.T) {
+	h := earlierRelease(t)
+	h.PlanOf(h.Written[1]).Groups[0].Rows[0].TopicID = "old"
+	topics := snapshot.KnownFact([]snapshot.Topic{{Name: "orders", ID: "new"}})
+	f := flow.NewModel(&snapshot.Snapshot{
+		Clusters: []snapshot.Cluster{{Alias: "a"}, {Alias: "b", Topics: topics}},
+		Flows:    []snapshot.Flow{{Source: "a", Target: "b"}},
+	}).Flows[0]
+	moves := &snapshot.RecordedMoves{LeftBehind: h.leftBehindAlong(f, leftBehindCache{})}
+	if moves.AwaitingReplayOn("a") == nil || moves.LeftOn("a", kafka.TopicPartition{Topic: "orders"}) != nil {
+		t.Errorf("%+v", moves)
+	}
+}
+
+func TestLateFailbackBelongsToItsOutage(t *testing.T) {
+	h := earlierRelease(t)
+	failover, a, b := h.Written[0].Move, plan.Cluster{Alias: "a"}, plan.Cluster{Alias: "b"}
+	late := []GroupMove{{ID: "late"}}
+	failover.Groups = append(late, failover.Groups...)
+	h = again(h, &Move{From: a, To: b, Groups: []GroupMove{{ID: "slow"}}}, &Move{From: b, To: a, Groups: late})
+	if all := h.outages(); len(all) != 1 || len(all[0].failbacks) != 2 {
+		t.Errorf("%+v", all)
+	}
+}
+
+func TestLostPlanKeepsThePassedRecords(t *testing.T) {
+	h := earlierRelease(t)
+	failback := h.Written[1].Move
+	failback.Offsets = &Offsets{Skipped: 13, MaxSkipped: 13}
+	h.plans[failback] = &StoredPlan{Err: os.ErrNotExist}
+	if got := fmt.Sprint(h.LeftBehind("a").Passed); got != "[{slow {0 13}}]" {
+		t.Error(got)
+	}
+}
+
+func TestRecordsWrittenAfterTheExportAreNotSaved(t *testing.T) {
+	saved := loss.LeftRange{Source: proof.Range{Start: 950, End: 1000}, Records: loss.Count{Min: 50, Max: 50}, IsLocated: true}
+	export := ExportedTopic{File: "lost.jsonl", Partitions: []ExportedPartition{{ComparedTo: 1000, Left: saved}}}
+	for least, isSaved := range map[int64]bool{50: true, 70: false} {
+		found := loss.LeftRange{Source: proof.Range{Start: 950, End: 1200}, Records: loss.Count{Min: least, Max: 250}}
+		if got := rangesOf(TopicMove{}, export, map[int32]loss.LeftRange{0: found}); got[0].IsSaved != isSaved {
+			t.Errorf("at least %d: %+v", least, got)
+		}
+	}
+}
+
+func TestReplacedExportIsNoLongerSaved(t *testing.T) {
+	h := earlierRelease(t)
+	saved := loss.LeftRange{Source: proof.Range{Start: 966, End: 983}, Records: loss.Exactly(17), IsLocated: true}
+	failover := h.Written[0].Move
+	failover.addExport(ExportedTopic{Topic: "orders", File: "lost.jsonl", Partitions: []ExportedPartition{{ComparedTo: 983, Left: saved}}})
+	failover.forgetFile("./lost.jsonl")
+	if left := h.LeftBehind("a"); left.IsSaved() || len(left.Files) > 0 || left.Records() != loss.Exactly(17) {
 		t.Errorf("%+v", left)
 	}
 }

@@ -9,11 +9,20 @@ type outage struct {
 
 // outages returns all that the history has, oldest first. Failovers belong to one outage until a move returns.
 func (h *History) outages() (all []*outage) {
-	current := map[string]*outage{} // by the cluster that was lost
+	current := map[string]*outage{}   // by the cluster that was lost
+	takenAway := map[string]*outage{} // by group, until its next move
 	for _, e := range h.Written {
+		if e.IsRolledBack() {
+			continue
+		}
 		left, returnedTo := current[e.From.Alias], current[e.To.Alias]
+		for _, g := range e.Groups { // a group may return long after the others
+			if o := takenAway[g.ID]; o != nil && returnedTo == nil && o.last().From.Alias == e.To.Alias {
+				returnedTo = o
+			}
+			delete(takenAway, g.ID)
+		}
 		switch {
-		case e.IsRolledBack():
 		case e.IsFailover():
 			if left == nil || len(left.failbacks) > 0 {
 				left = &outage{}
@@ -21,6 +30,9 @@ func (h *History) outages() (all []*outage) {
 			}
 			left.failovers = append(left.failovers, e)
 			delete(current, e.To.Alias)
+			for _, g := range e.Groups {
+				takenAway[g.ID] = left
+			}
 		case left != nil && len(left.failbacks) > 0: // a new round has begun
 			delete(current, e.From.Alias)
 		case returnedTo != nil:
@@ -38,6 +50,14 @@ func (h *History) lastOutageOf(alias string) *outage {
 		}
 	}
 	return nil
+}
+
+// lastOutageBegin returns the time of the first failover of a cluster's last outage in Unix ms, or 0.
+func (h *History) lastOutageBegin(alias string) int64 {
+	if o := h.lastOutageOf(alias); o != nil {
+		return o.failovers[0].Times.Written.UnixMilli()
+	}
+	return 0
 }
 
 // last returns the failover with which the export and the replay are recorded.

@@ -13,7 +13,7 @@ type PairState struct {
 	Flows    FlowsBySource
 	// Groups are the recorded states of the groups, corrected by what the clusters show.
 	Groups []GroupStatus
-	// LeftBehind has the results of History.LeftBehind for both clusters. Each may be nil.
+	// LeftBehind has the results of History.LeftBehindToReport for both clusters. Each may be nil.
 	LeftBehind []*snapshot.LeftBehind
 
 	IsTwoWay bool // each cluster is the standby of the other

@@ -85,7 +85,7 @@ func (h *History) WayBack(pair PairState, tasks []Task, files LocalFiles) *WayBa
 	c := cycle{history: h, failover: failover, tasks: tasks, forward: pair.Flows[home], back: pair.Flows[standby]}
 	c.away = h.GroupsOn(standby)
 	for _, left := range pair.LeftBehind {
-		if left != nil && left.From == home {
+		if left != nil && left.From == home && left.FailedOver >= h.lastOutageBegin(home) {
 			c.left = left
 		}
 	}
@@ -265,7 +265,9 @@ func (c cycle) keepState(files LocalFiles, restore Step) Step {
 
 func (c cycle) replayLost() Step {
 	states := map[snapshot.ReplayAnswer]StepState{"": StepToDo, snapshot.Replayed: StepDone, snapshot.ReplayDeclined: StepDeclined}
-	return Step{Kind: StepReplayLost, State: states[c.left.Replay], Tasks: c.tasksFrom(c.home(), TaskReplayLost)}
+	isOfEarlierFailover := func(t Task) bool { return t.LeftBehind != c.left }
+	tasks := slices.DeleteFunc(c.tasksFrom(c.home(), TaskReplayLost), isOfEarlierFailover)
+	return Step{Kind: StepReplayLost, State: states[c.left.Replay], Tasks: tasks}
 }
 
 // returns lists the moves that have led home since the failover.

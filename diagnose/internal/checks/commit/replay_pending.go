@@ -16,12 +16,12 @@ var replayPending = check.Check{
 	Code: codes.ReplayPending,
 }.OnFlow(findPendingReplay)
 
-// findPendingReplay reports groups that a failback has moved past the records of the last failover, until the operator has
+// findPendingReplay reports groups that a failback has moved past the records of a failover, until the operator has
 // replayed those or has declined that. The offsets of such a group look right on both clusters.
 func findPendingReplay(f *flow.Flow) check.Problem {
 	for _, alias := range []string{f.Source, f.Target} {
-		left := f.Moves.LastLeftOn(alias)
-		if !left.AwaitsReplay() || !reportsMovesTo(f, left.To) {
+		left := f.Moves.AwaitingReplayOn(alias)
+		if left == nil || !reportsMovesTo(f, left.To) {
 			continue
 		}
 		passed := slices.DeleteFunc(slices.Clone(left.Passed), func(p snapshot.PassedRecords) bool { return !f.IsGroupSelected(p.Group) })
