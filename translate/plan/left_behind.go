@@ -32,6 +32,8 @@ type LeftBehindTotals struct {
 	Unread     []snapshot.PassedRecords // by group, in the order in which they were added
 	Duplicates loss.Count
 	Topics     []string // on the target, sorted
+	// MayHaveOthers is set if a range may also hold records that came back, and that the groups have not consumed.
+	MayHaveOthers bool
 }
 
 // Add counts a row of a group, whose LeftBehind must be set. All rows of a group must be added one after the other.
@@ -46,6 +48,7 @@ func (t *LeftBehindTotals) Add(group string, r *Row) {
 	own := &t.Unread[len(t.Unread)-1]
 	own.Records = own.Records.Plus(left.Unread)
 	t.Offsets++
+	t.MayHaveOthers = t.MayHaveOthers || !left.IsLocated && left.Unread.Max > left.Unread.Min
 	t.Duplicates = t.Duplicates.Plus(left.Duplicates)
 }
 
@@ -70,6 +73,10 @@ func (t *LeftBehindTotals) AdviseReading() string {
 
 // AdvisePassing returns a sentence, without its period, on the second.
 func (t *LeftBehindTotals) AdvisePassing() string {
+	if t.MayHaveOthers {
+		return fmt.Sprintf("Add --accept %s to skip these records: %s. The upper limits include neighbouring records whose origins "+
+			"were deleted, and which no export has. You can replay the export afterwards", AcceptPassLeftBehind, t.ListUnread())
+	}
 	return fmt.Sprintf("Add --accept %s to skip these records and no others: %s. You can replay them afterwards",
 		AcceptPassLeftBehind, t.ListUnread())
 }
