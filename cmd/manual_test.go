@@ -104,15 +104,20 @@ func TestCodePageCommandsRun(t *testing.T) {
 	}
 	d := newWorkspace(t)
 	for _, line := range lines {
-		in := d
+		in, want := d, exit.OK
+		if recordsReplay.MatchString(line) { // no group has passed any records here; fixtures/lab/cycle runs it after a failback
+			want = exit.Refused
+		}
 		if strings.Contains(line, "WAVE") {
 			in = workspaceWithWave(t, strings.HasSuffix(line, "--drill --reverse"))
 		}
-		if got, screen := in.run(t, line); got != exit.OK {
+		if got, screen := in.run(t, line); got != want {
 			t.Errorf("%s\nexit %d\n%s", line, got, screen)
 		}
 	}
 }
+
+var recordsReplay = regexp.MustCompile(`--accept (replayed|no-replay)`)
 
 // workspaceWithWave has clusters of its own, on which the wave WAVE has set the offsets of a drill or a failover.
 func workspaceWithWave(t *testing.T, isDrill bool) *workspace {
@@ -208,7 +213,7 @@ func (d *workspace) run(t *testing.T, line string) (exitCode int, screen string)
 	// The demo's groups all share topics, and nothing replicates its last records.
 	if strings.Contains(line, "cutover check ") {
 		line += " --accept shared-topics"
-	} else if strings.Contains(line, "cutover run ") {
+	} else if strings.Contains(line, "cutover run ") && !recordsReplay.MatchString(line) {
 		line += " --accept shared-topics,lag --yes --quiet-period 100ms"
 		if strings.Contains(line, "--source-lost") { // it would wait for a consumer to start
 			line += " --no-wait"

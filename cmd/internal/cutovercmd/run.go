@@ -114,6 +114,8 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 	case o.replayAnswer() != "" && (o.Reverse || o.SourceLost || o.Drill || o.DryRun || len(o.Accept) > 1):
 		return problem.Usagef("--accept %s only records an answer, and moves nothing; omit --reverse, --source-lost, --drill, "+
 			"--dry-run and any other --accept", strings.Join(o.Accept, ","))
+	case o.replayAnswer() != "" && len(o.Groups)+len(o.Topics) > 0:
+		return problem.Usagef("--accept %s answers for all groups and topics of the failover; omit --group and --topic", o.Accept[0])
 	case o.onlyConfirmsMove(), o.replayAnswer() != "": // they ask nothing
 		return history.CheckName(name)
 	case o.QuietPeriod <= 0:

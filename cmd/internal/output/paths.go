@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -26,6 +27,8 @@ func CheckPaths(inputs []string, outs []Destination, more ...string) error {
 			return problem.Usagef("%s is used for two outputs, and the second would overwrite the first; use a separate file for each", file)
 		case FileHasFormat(file, apply.IsJournal):
 			return problem.Usagef("%s is a journal, the only way to roll back what was written to Kafka; specify another output file", file)
+		case err == nil && strings.HasSuffix(file, ".wave.json"):
+			return problem.Usagef("%s is the record of a wave, which says where its groups are; specify another output file", file)
 		case slices.ContainsFunc(inputs, isIt):
 			return problem.Usagef("%s is needed by this command, and would be overwritten by its output; specify another output file", file)
 		}
