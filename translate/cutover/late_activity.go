@@ -63,6 +63,8 @@ func (r *runner) topicsThatMustNotGrow(ctx context.Context) (topics []string) {
 
 // mayKeepStandby reports whether a commit on the source may have been made by the opposite flow or by mm2doctor follow,
 // and not by a consumer. If each cluster is the other's standby, they keep a moved group's source offsets up to date.
+// So does a one-way follow once the group is back home.
 func (r *runner) mayKeepStandby(g apply.LiveGroup, commit apply.LiveOffset) bool {
-	return r.move.IsTwoWay && !g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{}).Is(committer.Consumer)
+	isStandby := r.move.IsTwoWay || r.move.IsReverse && r.Store.IsFollowed()
+	return isStandby && !g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{}).Is(committer.Consumer)
 }

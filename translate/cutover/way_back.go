@@ -192,8 +192,7 @@ func (r *route) turnaroundFix(ctx context.Context, step history.Step, state hist
 		}
 		change.LeftBehind = byPartition(left)
 	}
-	isFollow := func(s history.Service) bool { return s.Command == "follow" }
-	change.NeedsFollow = step.Kind != history.StepReplicateBack && slices.ContainsFunc(r.Store.Services(), isFollow)
+	change.NeedsFollow = step.Kind != history.StepReplicateBack && r.Store.IsFollowed()
 	for _, t := range step.Tasks {
 		switch t.Kind {
 		case history.TaskExcludeGroups:

@@ -61,6 +61,11 @@ func (s Store) Services() (running []Service) {
 	return running
 }
 
+// IsFollowed reports whether a follow is among the Services.
+func (s Store) IsFollowed() bool {
+	return slices.ContainsFunc(s.Services(), func(running Service) bool { return running.Command == "follow" })
+}
+
 func (s Store) removeEndedServices() {
 	for _, path := range s.pathsMatching(serviceFiles) {
 		if _, err := readFile(path, decodeService); err == nil && !disk.IsLocked(path) {
