@@ -2,6 +2,7 @@ package replication
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -12,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -55,7 +57,7 @@ func findDifferingRecords(row flow.GroupPartition) check.Problem {
 	} {
 		waitingGroups, _ := row.GroupsCommittedBelow(p.records.LastOffset + 1)
 		isGoingOn := sample.Compared.LastOffset-p.records.LastOffset < recentOffsets
-		if p.records.Count > 0 && (isGoingOn || len(waitingGroups) > 0) {
+		if p.records.Count > 0 && (isGoingOn || len(waitingGroups) > 0) && !p.wereLeftBehind() {
 			return p
 		}
 	}
@@ -66,6 +68,14 @@ type differingRecords struct {
 	row     flow.GroupPartition
 	kind    difference
 	records snapshot.SampledRecords
+}
+
+// wereLeftBehind reports whether a failover explains all the records. MM2D-123 then names the groups that lack them.
+func (p differingRecords) wereLeftBehind() bool {
+	left := offsetbounds.HolesOf(p.row).LeftBehind
+	hasLast := func(r loss.LeftRange) bool { return r.Source.Contains(p.records.LastOffset) }
+	i := slices.IndexFunc(left, hasLast)
+	return p.kind == differenceMissing && i >= 0 && p.records.Count <= left[i].Records.Min
 }
 
 // severity is Error if consumers lose records or their content, and no transform asks for that.
