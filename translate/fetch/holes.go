@@ -58,12 +58,21 @@ func (l *locator) findHoles(ctx context.Context, searches []*holeSearch) {
 	share := max(minShareBytes, l.budget.left()/int64(len(readable)))
 	l.runSearches("counting missing records in", "partitions", len(readable), func(n int, memory *lease) {
 		s, p := readable[n], readable[n].pair
-		s.holes = s.holes.Settle(loss.Reading{
-			Count:      l.recordCounter(reading, p, &allowance{budget: l.budget, memory: memory, left: share}),
-			Log:        proof.Range{Start: p.src.Start, End: p.src.End},
-			Commit:     l.lowestCommit(s.indexes),
-			IsThorough: l.opts.ComparisonBytes == nil, // otherwise the caller rations what nothing speaks against
-		})
+		found, allowed := s.holes, &allowance{budget: l.budget, memory: memory, left: share}
+		count := func() loss.Holes {
+			return found.Settle(loss.Reading{
+				Count:      l.recordCounter(reading, p, allowed),
+				Log:        proof.Range{Start: p.src.Start, End: p.src.End},
+				Commit:     l.lowestCommit(s.indexes),
+				IsThorough: l.opts.ComparisonBytes == nil, // otherwise the caller rations what nothing speaks against
+			})
+		}
+		// A stored page may have records that compaction removed before replication reached them.
+		s.holes = count()
+		isNewLoss := s.holes.MissingFrom(0).Min > found.MissingFrom(0).Min
+		if isNewLoss && found.Excuse == loss.Compaction && l.forgetOlderPages(l.positions[s.indexes[0]].PartitionPair) {
+			s.holes = count()
+		}
 		p.ledger.Holes = s.holes.Counted()
 	})
 	l.noteUsage()

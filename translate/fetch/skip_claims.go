@@ -29,6 +29,11 @@ func (s *RecordStore) ForgetFetchedBefore(pair *planner.PartitionPair, since tim
 	return hasForgotten
 }
 
+// forgetOlderPages drops the pages of a pair that earlier translations have fetched, and reports whether there were any.
+func (l *locator) forgetOlderPages(pair *planner.PartitionPair) bool {
+	return l.opts.Records != nil && l.opts.Records.ForgetFetchedBefore(pair, l.opts.Records.now().Add(-time.Since(l.begun)))
+}
+
 // rereadForSkips translates once more the offsets whose results show a skip, if they may rest on pages from before since.
 func rereadForSkips(
 	ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, answers []planner.TranslationResult, o Options, since time.Time,

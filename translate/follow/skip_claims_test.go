@@ -100,3 +100,37 @@ func TestRecordsAreReadAgainOnlyForANewSkip(t *testing.T) {
 		}
 	})
 }
+
+// While MirrorMaker 2 is stopped, follow reads records that compaction then removes. They are never replicated.
+func TestRecordsCompactedBeforeReplicationAreNotMissing(t *testing.T) {
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newKeyedFlow(t, 1)
+		keyed := func(topic string, from int64) []*kgo.Record {
+			rs := records(topic, 0, from, from+50)
+			for i, r := range rs {
+				r.Key = fmt.Append(nil, "later", i)
+			}
+			return rs
+		}
+		for _, from := range []int64{350, 400, 450} {
+			w.a.produce(keyed(w.a.topic, from)...)
+		}
+		w.a.commit("billing", 310)
+		w.a.commit("ahead", 360)
+		f := w.follow(careful)
+		f.expect(0, "billing", StateExact, 300)
+
+		w.a.Compact()
+		for _, from := range []int64{400, 450} {
+			replicas := keyed(w.b.topic, from)
+			w.b.produce(replicas...)
+			w.sync(0, from, replicas[0].Offset)
+		}
+		w.a.commit("billing", 320)
+		f.expect(4, "billing", StateExact, 310)
+		if harm := w.stored("billing").Harm; harm.Missing != 0 {
+			t.Errorf("%+v", harm)
+		}
+	})
+}
