@@ -71,8 +71,8 @@ func (c *Client) FetchCommittedOffsets(ctx context.Context, groups []string) map
 	return out
 }
 
-// maxConcurrentOffsetFetches is the number of concurrent OffsetFetch requests per broker. It leaves one pre-opened connection free for DescribeGroups.
-const maxConcurrentOffsetFetches = warmConnections - 1
+// maxConcurrentOffsetFetches is the number of concurrent OffsetFetch requests per broker. It leaves pre-opened connections free for DescribeGroups.
+const maxConcurrentOffsetFetches = warmConnections - 2
 
 // fetchOffsetsParallel sends batched OffsetFetch requests concurrently, so the broker builds one response while another is read.
 func (c *Client) fetchOffsetsParallel(ctx context.Context, n node, part []string, keep func(node, groupOffsets) error) map[string]error {
