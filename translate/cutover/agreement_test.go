@@ -19,6 +19,9 @@ import (
 // alertOnLoss matches the series on which the alert MM2DoctorWouldSkip fires.
 var alertOnLoss = regexp.MustCompile(`mm2doctor_groups\{.*outcome="(skips|records_missing|wrong_topic)"\} [1-9]`)
 
+// alertOnDrill matches the series on which MM2DoctorDrill fires. For a day, it stands in for the skips that a declared drill causes.
+var alertOnDrill = regexp.MustCompile(`mm2doctor_findings\{.*code="MM2D-320",severity="warning"\} [1-9]`)
+
 func isLoss(row finding.PartitionResult) bool {
 	return row.Outcome == finding.OutcomeSkipsRecords || row.Outcome == finding.OutcomeRecordsMissing ||
 		row.Outcome == finding.OutcomeWrongTopic
@@ -34,8 +37,12 @@ func TestNoCommandIsSilentAboutALoss(t *testing.T) {
 			return
 		}
 		losses++
+		alert := alertOnLoss
+		if name == "MM2D-320/bundle" {
+			alert = alertOnDrill
+		}
 		var metrics bytes.Buffer
-		if err := render.WriteMetrics(&metrics, report, nil); err != nil || !alertOnLoss.Match(metrics.Bytes()) {
+		if err := render.WriteMetrics(&metrics, report, nil); err != nil || !alert.Match(metrics.Bytes()) {
 			t.Errorf("%s: no alert of watch fires (%v)", name, err)
 		}
 		lost := report.Partitions[i]
