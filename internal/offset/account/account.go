@@ -309,6 +309,9 @@ func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obs
 			}
 		}
 	}
+	if a.isCompacted { // the cleaner may remove any of those records before the group reads them
+		certainlyConsumed = 0
+	}
 	records := between.Len() - empty
 	o := &Obstacle{Kind: kind, Proposed: p.Offset,
 		Skipped: Count{Max: records - consumed}, Duplicates: Count{certainlyConsumed, records - neverConsumed}}

@@ -170,3 +170,18 @@ func TestEndOfAReadDoesNotWeakenTheLedger(t *testing.T) {
 		t.Errorf("%+v", p.Ledger.Entries)
 	}
 }
+
+func TestCompactedRecordsAreNoCertainDuplicates(t *testing.T) {
+	// In a compacted topic, x may be the replica of a record that the source has removed.
+	for isCompacted, want := range map[bool]Count{false: {Min: 3, Max: 3}, true: {Max: 4}} {
+		p, proposal := partitionsOf("ABCDE", "ABxCDE"), Proposal{Commit: 5, Offset: 6, IsLocated: true}
+		p.IsCompacted = isCompacted
+		a, err := NewSurvey(p).Cover([]Proposal{proposal})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := a.Settle(proposal).Obstacle.Duplicates; got != want {
+			t.Errorf("compacted %t: got %v duplicates, want %v", isCompacted, got, want)
+		}
+	}
+}
