@@ -118,6 +118,27 @@ func alarmsOf(r *finding.Report) string {
 	return strings.Join(slices.Compact(alarms), " ")
 }
 
+func TestExcludedGroupIsSentToTheWayBackAfterAFailback(t *testing.T) {
+	billing := []string{"billing"}
+	for name, c := range map[string]struct {
+		moves snapshot.RecordedMoves
+		want  string
+	}{
+		"after a failback": {snapshot.RecordedMoves{Returned: billing}, "The groups are back on a. Finish the way back"},
+		"never moved":      {snapshot.RecordedMoves{}, "Change the group filter"},
+		"a return flow":    {snapshot.RecordedMoves{Returned: billing, IsReturnFlow: true}, "Change the group filter"},
+	} {
+		s := workingFlow(t)
+		isExcluded(s)
+		hasOffsets(clusterB, offsetIn("a.orders", 210, 0), offsetIn("orders", 7, 0))(s)
+		isRecorded(c.moves)(s)
+		r, _ := Run(s, Options{})
+		if found := flows.FindingOf(r, "MM2D-203"); found == nil || !strings.HasPrefix(found.Fixes[0].Text, c.want) {
+			t.Errorf("%s: want the fix %q, got %+v", name, c.want, found)
+		}
+	}
+}
+
 func TestStatesAfterAMove(t *testing.T) {
 	type steps []moveStep
 	billing := []string{"billing"}

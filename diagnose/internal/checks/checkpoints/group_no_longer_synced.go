@@ -1,6 +1,7 @@
 package checkpoints
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -63,5 +64,16 @@ func (p stoppedGroups) Finding() *finding.Finding {
 func (p stoppedGroups) Fixes(m check.MergedFinding) []repair.Fix {
 	intended := "If the group will not fail over, delete it on " + m.Flow.Target + ", so that nobody relies on its " +
 		"old offsets."
-	return append(p.excluded.Fixes(m), repair.KafkaFix(intended, 0)...)
+	return slices.Concat(p.wayBackFix(), p.excluded.Fixes(m), repair.KafkaFix(intended, 0))
+}
+
+// wayBackFix points to the steps that follow a failback. They also restore the flow's topics and start offsets, which
+// a change of the group filter alone would leave undone. It is nil unless the history has the groups back on the source.
+func (p stoppedGroups) wayBackFix() []repair.Fix {
+	f := p.excluded.flow
+	if !slices.ContainsFunc(p.excluded.ids, f.Moves.HasReturned) || f.Moves.IsReturnFlow {
+		return nil
+	}
+	text := fmt.Sprintf("The groups are back on %s. Finish the way back, which makes %s the standby again.", f.Source, f.Target)
+	return repair.KafkaFix(text, 0, repair.CutoverStatusStep(f))
 }
