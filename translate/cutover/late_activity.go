@@ -30,11 +30,11 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 	}
 
 	// A group without members was active too if its committed offset is no longer the one that the plan translated.
-	groups := a.runningGroups()
+	groups, isStandby := a.runningGroups(), r.isSourceKeptAsStandby()
 	for g, row := range p.Rows() {
 		o, ok := a.groups[g.Group].Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
 		hasChanged := ok && row.SourceOrigin == plan.FromCommit && o.Offset != row.SourceCommit.Offset
-		if hasChanged && g.Type != string(kafka.TypeShare) && !r.mayKeepStandby(a.groups[g.Group], o) {
+		if hasChanged && g.Type != string(kafka.TypeShare) && (!isStandby || isOfConsumer(a.groups[g.Group], o)) {
 			groups = append(groups, g.Group)
 		}
 	}
@@ -61,10 +61,12 @@ func (r *runner) topicsThatMustNotGrow(ctx context.Context) (topics []string) {
 	return topics
 }
 
-// mayKeepStandby reports whether a commit on the source may have been made by the opposite flow or by mm2doctor follow,
-// and not by a consumer. If each cluster is the other's standby, they keep a moved group's source offsets up to date.
-// So does a one-way follow once the group is back home.
-func (r *runner) mayKeepStandby(g apply.LiveGroup, commit apply.LiveOffset) bool {
-	isStandby := r.move.IsTwoWay || r.move.IsReverse && r.Store.IsFollowed()
-	return isStandby && !g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{}).Is(committer.Consumer)
+// isSourceKeptAsStandby reports whether the opposite flow or mm2doctor follow may commit on the source. If each cluster is
+// the other's standby, they keep a moved group's source offsets up to date. So does a one-way follow once the group is back home.
+func (r *runner) isSourceKeptAsStandby() bool {
+	return r.move.IsTwoWay || r.move.IsReverse && r.Store.IsFollowed()
+}
+
+func isOfConsumer(g apply.LiveGroup, commit apply.LiveOffset) bool {
+	return g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{}).Is(committer.Consumer)
 }

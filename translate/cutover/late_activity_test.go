@@ -13,7 +13,7 @@ func TestWriteOfFollowAfterAFailbackIsNoConsumer(t *testing.T) {
 	commit := func(epoch int32) apply.LiveOffset {
 		return apply.LiveOffset{CommittedOffset: plan.CommittedOffset{Offset: 101, LeaderEpoch: epoch}}
 	}
-	if r.mayKeepStandby(apply.LiveGroup{}, commit(-1)) {
+	if r.isSourceKeptAsStandby() {
 		t.Error("without follow, nothing explains the commit")
 	}
 	unregister, err := r.Store.Register(history.Service{Command: "follow"})
@@ -24,7 +24,7 @@ func TestWriteOfFollowAfterAFailbackIsNoConsumer(t *testing.T) {
 	if len(r.Store.Services()) == 0 {
 		t.Skip("this file system has no locks")
 	}
-	if !r.mayKeepStandby(apply.LiveGroup{}, commit(-1)) || r.mayKeepStandby(apply.LiveGroup{}, commit(0)) {
+	if !r.isSourceKeptAsStandby() || isOfConsumer(apply.LiveGroup{}, commit(-1)) || !isOfConsumer(apply.LiveGroup{}, commit(0)) {
 		t.Error("only a commit without a leader epoch can be that of follow")
 	}
 }
