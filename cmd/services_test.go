@@ -188,3 +188,25 @@ func TestFollowSaysThatItsFiltersHaveChanged(t *testing.T) {
 	e.check(os.WriteFile(e.config, append(config, "a->b.groups.exclude=on-a\n"...), 0o600))
 	e.await(e.log, "the flow a->b was changed.*restart follow")
 }
+
+func TestFollowLeavesRestartsToTheWayBack(t *testing.T) {
+	e := newSharedHistory(t)
+	e.expect(0, "read back", e.failover()...)
+	config, err := os.ReadFile(e.config)
+	e.check(err)
+	config = append(config, "a->b.groups.exclude=on-a\n"...)
+	e.check(os.WriteFile(e.config, config, 0o600))
+	e.await(e.log, "the flow a->b has other exclusions.*only when mm2doctor cutover status says so")
+	e.check(os.WriteFile(e.config, append(config, "a->b.topics=other\n"...), 0o600))
+	e.await(e.log, "the flow a->b was changed.*restart follow")
+}
+
+func TestFollowAsksForNoRestartAlongAReturnFlow(t *testing.T) {
+	e := sharedHistory{twoFlows: newTwoFlows(t), store: history.Store{Dir: filepath.Join(t.TempDir(), "waves")}}
+	enable := e.withoutSecondFlow()
+	e.log, _ = e.serve("follow", e.store.Dir+"/", "--yes", "--journal", e.journal, "--interval", "100ms")
+	e.await(e.log, "offsets? written")
+	e.expect(0, "read back", e.failover()...)
+	enable()
+	e.await(e.log, "the return flow b->a is new, and no offsets are written or saved for it; the way back needs none")
+}

@@ -119,6 +119,20 @@ func (l *EventLog) WriteChangedFlow(now time.Time, flow, restartCommand string) 
 	l.line(&Report{Flow: flow, StartedAt: now}, event{Event: "note", GroupStatus: note}, note.text())
 }
 
+// WriteStepOfWayBack logs a return flow, or other exclusions in a flow that has had a failover. It asks for no restart:
+// the steps of the way back do that, where it is needed.
+func (l *EventLog) WriteStepOfWayBack(now time.Time, flow string, isNew bool) {
+	note := GroupStatus{
+		Reason: "the flow " + flow + " has other exclusions, and follow keeps the topics and groups that it had at the start",
+		Fix:    "on the way back after a failover, restart it only when mm2doctor cutover status says so",
+	}
+	if isNew {
+		note.Reason = "the return flow " + flow + " is new, and no offsets are written or saved for it"
+		note.Fix = "the way back needs none"
+	}
+	l.line(&Report{Flow: flow, StartedAt: now}, event{Event: "note", GroupStatus: note}, note.text())
+}
+
 // WriteStartingAgain logs that follow takes up the new filters of a flow.
 func (l *EventLog) WriteStartingAgain(now time.Time, flow string) {
 	note := GroupStatus{Reason: "the flow " + flow + " has no group to follow, and its filters have changed, so follow starts again"}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // roundsPerConfigurationCheck spaces the requests to Connect and Kubernetes: about half a minute at the default interval.
@@ -46,7 +47,7 @@ func (o *followOptions) startReportingNewFlows(
 				log.WriteStartingAgain(o.Now(), name)
 				startAgain()
 			} else if known != before {
-				o.logChanges(log, followed, before, known)
+				o.logChanges(log, followed, o.failedOverFlows(flows), before, known)
 			}
 			if known != before {
 				before.Close()
@@ -56,15 +57,45 @@ func (o *followOptions) startReportingNewFlows(
 	return func() { cancel(); reporting.Wait() }
 }
 
-func (o *followOptions) logChanges(log *follow.EventLog, followed filtersByFlow, before, changed *session.Session) {
+func (o *followOptions) logChanges(
+	log *follow.EventLog, followed filtersByFlow, hasFailedOver map[string]bool, before, changed *session.Session,
+) {
 	for _, name := range changed.FlowsMissingFrom(before) {
-		log.WriteNewFlow(o.Now(), name)
+		if isReturnFlow := hasFailedOver[mm2.ParseFlowID(name).Reversed().String()]; isReturnFlow {
+			log.WriteStepOfWayBack(o.Now(), name, true)
+		} else {
+			log.WriteNewFlow(o.Now(), name)
+		}
 	}
 	for name, atStart := range followed {
-		if now := filtersOf(changed, name); !slices.Equal(now, atStart) && !slices.Equal(now, filtersOf(before, name)) {
+		_, exists := changed.FindFlow(mm2.ParseFlowID(name))
+		switch now := filtersOf(changed, name); {
+		case slices.Equal(now, atStart), slices.Equal(now, filtersOf(before, name)):
+		case hasFailedOver[name] && exists && slices.Equal(withoutExclusions(now), withoutExclusions(atStart)):
+			log.WriteStepOfWayBack(o.Now(), name, false)
+		default:
 			log.WriteChangedFlow(o.Now(), name, o.Pod.RestartCommand())
 		}
 	}
+}
+
+// failedOverFlows returns the followed flows along which the history has a failover.
+func (o *followOptions) failedOverFlows(flows []followedFlow) map[string]bool {
+	hasFailedOver := map[string]bool{}
+	for _, f := range flows {
+		h, _ := o.History.Between(f.from, f.to) // the rounds report a damaged history
+		isFailoverAlong := func(e history.Entry) bool { return e.IsFailover() && e.From.Alias == f.from.Alias }
+		hasFailedOver[f.name] = slices.ContainsFunc(h.Written, isFailoverAlong)
+	}
+	return hasFailedOver
+}
+
+// withoutExclusions removes the filters that the way back edits.
+func withoutExclusions(filters []string) []string {
+	return slices.DeleteFunc(slices.Clone(filters), func(setting string) bool {
+		key, _, _ := strings.Cut(setting, "=")
+		return strings.HasSuffix(key, ".exclude") || strings.HasSuffix(key, ".blacklist")
+	})
 }
 
 // filtersByFlow has the filters that the followed flows had at the start.

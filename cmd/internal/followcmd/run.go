@@ -26,11 +26,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // followedFlow is one flow of the process. Each has its own rounds, so that a lost cluster delays no other flow.
 type followedFlow struct {
 	name     string
+	from, to plan.Cluster
 	session  *session.Session
 	follower *follow.Follower
 	monitor  *follow.Monitor

@@ -67,6 +67,7 @@ func (p flowOpener) addFollowers(ctx context.Context, o *planning.Options, flows
 		if f.follower, f.name, err = o.NewFollower(ctx, f.session, p.config, p.saved); err != nil {
 			return o.OfferFailover(f.session, err)
 		}
+		f.from, f.to = f.follower.Clusters()
 	}
 	return nil
 }
