@@ -412,6 +412,9 @@ func countDifferences(finder *search.Locator, proposal *search.Proposal, a *plan
 				impact.Safe = &safe
 			}
 		}
+		if consumed, isConsumed := ImpactIfConsumed(a, offset); isConsumed && c.Skipped > 0 {
+			impact = consumed
+		}
 		a.Impacts = append(a.Impacts, impact)
 	}
 }

@@ -34,7 +34,7 @@ func (p *partitionPair) newHoleSearch() *holeSearch {
 
 // findHoles gives each result the holes of its partition. It counts their records with what the translations have left of
 // the read budget, and keeps the counts in the ledger.
-func (l *locator) findHoles(ctx context.Context, searches []*holeSearch) {
+func (l *locator) findHoles(ctx context.Context, searches []*holeSearch, rereader Rereader) {
 	var readable []*holeSearch
 	for _, s := range searches {
 		p := s.pair
@@ -67,12 +67,7 @@ func (l *locator) findHoles(ctx context.Context, searches []*holeSearch) {
 				IsThorough: l.opts.ComparisonBytes == nil, // otherwise the caller rations what nothing speaks against
 			})
 		}
-		// A stored page may have records that compaction removed before replication reached them.
-		s.holes = count()
-		isNewLoss := s.holes.MissingFrom(0).Min > found.MissingFrom(0).Min
-		if isNewLoss && found.Excuse == loss.Compaction && l.forgetOlderPages(l.positions[s.indexes[0]].PartitionPair) {
-			s.holes = count()
-		}
+		s.holes = rereader.countHoles(l.positions[s.indexes[0]].PartitionPair, found, count)
 		p.ledger.Holes = s.holes.Counted()
 	})
 	l.noteUsage()

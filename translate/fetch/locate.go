@@ -119,18 +119,26 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []planner.Translatio
 // replica refers to a record beyond those bounds. Partitions get equal shares of the read budget; offsets that need more are retried with
 // what is left.
 func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o Options) ([]planner.TranslationResult, Stats, error) {
+	rereader := o.Records.rereaderFromNow()
 	if o.Records == nil {
-		return translateOnce(ctx, clusters, ps, o)
+		return translateOnce(ctx, clusters, ps, o, rereader)
 	}
-	begun, asked := o.Records.now(), slices.Clone(ps) // a translation lowers the offsets that a truncation has invalidated
-	answers, stats, err := translateOnce(ctx, clusters, ps, o)
-	if err == nil {
-		rereadForSkips(ctx, clusters, asked, answers, o, begun)
+	asked := slices.Clone(ps) // a translation lowers the offsets that a truncation has invalidated
+	answers, stats, err := translateOnce(ctx, clusters, ps, o, rereader)
+	if err != nil {
+		return nil, stats, err
 	}
-	return answers, stats, err
+	translateAgain := func(again []planner.TranslationRequest) ([]planner.TranslationResult, error) {
+		fresh, _, err := translateOnce(ctx, clusters, again, o, rereader)
+		return fresh, err
+	}
+	_, _ = rereader.Confirm(asked, answers, rereader.doubtfulClaims(asked, answers), translateAgain) // the first results stand
+	return answers, stats, nil
 }
 
-func translateOnce(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o Options) ([]planner.TranslationResult, Stats, error) {
+func translateOnce(
+	ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o Options, rereader Rereader,
+) ([]planner.TranslationResult, Stats, error) {
 	l := newLocator(ctx, clusters, ps, o)
 	l.stats.RequestedOffsets, l.stats.Partitions = len(ps), len(l.pairs)
 	if l.opts.PageBytes < 1 {
@@ -170,7 +178,7 @@ func translateOnce(ctx context.Context, clusters []Cluster, ps []planner.Transla
 	for i, p := range l.pairs {
 		searches[i] = p.newHoleSearch()
 	}
-	l.findHoles(ctx, searches)
+	l.findHoles(ctx, searches, rereader)
 	l.stats.CompareDuration = time.Since(begun)
 	if err := context.Cause(ctx); err != nil && wire.AsDeadlineError(err) == nil { // after --deadline, return the partial results
 		return nil, l.stats, err

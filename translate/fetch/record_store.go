@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"container/list"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -126,6 +127,39 @@ func (s *RecordStore) Forget(cluster string, isMeant func(topic string) bool) {
 			s.forget(at)
 		}
 	}
+}
+
+// hasFetchedBefore reports whether either log of a pair has an older page.
+func (s *RecordStore) hasFetchedBefore(pair *planner.PartitionPair, since time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.fetchedBefore(pair, since)) > 0
+}
+
+// forgetFetchedBefore drops the older pages of both logs of a pair, and reports whether there were any.
+func (s *RecordStore) forgetFetchedBefore(pair *planner.PartitionPair, since time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	older := s.fetchedBefore(pair, since)
+	for _, use := range slices.Backward(older) {
+		s.drop(use)
+	}
+	return len(older) > 0
+}
+
+func (s *RecordStore) fetchedBefore(pair *planner.PartitionPair, since time.Time) (uses []*list.Element) {
+	for _, at := range slices.Compact([]planner.ClusterPartition{pair.From, pair.To}) {
+		log := s.logs[at]
+		if log == nil {
+			continue
+		}
+		for _, p := range log.pages {
+			if use := log.uses[p]; use.Value.(*storedPage).fetchedAt.Before(since) {
+				uses = append(uses, use)
+			}
+		}
+	}
+	return uses
 }
 
 // forgetUnusedLogs keeps the logs of deleted topics from adding up.

@@ -196,6 +196,7 @@ func (si *SyncIndex) partition(tp kafka.TopicPartition) *partitionSyncs {
 // TranslateOffsets translates source offsets by comparing records. It uses the cached offset syncs and does not read their topic again.
 func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o RoundOptions) ([]planner.TranslationResult, error) {
 	o.CompareRecords, o.LimitReadsOnceFound = true, true
+	rereader := o.Records.rereaderFromNow()
 	l := newLocator(ctx, clusters, ps, o.Options)
 	l.opts.PageBytes = firstFetchBytes(len(ps) / max(1, len(l.pairs)))
 	for _, p := range l.pairs {
@@ -219,7 +220,7 @@ func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, p
 	}
 	l.boundByOffsetSyncs()
 	l.translateByRecords(ctx)
-	l.findHoles(ctx, searches)
+	l.findHoles(ctx, searches, rereader)
 	for _, s := range searches {
 		if kept := si.usableSyncs(s.pair); kept != nil {
 			kept.hasHarmlessHoles = s.holes.AreSmallOnesHarmless()

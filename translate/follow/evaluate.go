@@ -266,6 +266,9 @@ func (f *Follower) evaluateRow(
 	}
 	checkpoint, isCheckpointed := g.checkpoints[x.tp]
 	x.checkpoint, x.isCheckpointed = checkpoint, isCheckpointed
+	if x.skipsAt(x.current) && !x.skipsAt(x.checkpoint) && f.mayBeWhereItLeft(&x) {
+		return x.keepWhereItLeft(), false
+	}
 	if status, wouldSkip := f.checkForSkippedRecords(&x, now); wouldSkip {
 		return status, false
 	}

@@ -103,6 +103,11 @@ type Follower struct {
 
 	isTwoWay bool
 	pair     *flow.Flow // the flow with the groups that were last located
+	// flowsWithMoves are the flows of base, with the history of cutover as it was at movesReadAt.
+	flowsWithMoves []snapshot.Flow
+	movesReadAt    time.Time
+	// readableSince is when the polls began to succeed. It is zero during an outage.
+	readableSince time.Time
 	// namedOnTarget has the values of --group that the opposite flow's follower looks after.
 	namedOnTarget []string
 	// checkpointedOnTarget has the groups in the opposite flow's checkpoints at startup, each until it is first read.
@@ -213,8 +218,10 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 	unlisted, err := f.poll(ctx, r.StartedAt)
 	if err != nil {
 		f.forgetFetchedRecords()
+		f.readableSince = time.Time{}
 		return err
 	}
+	f.readableSince = cmp.Or(f.readableSince, r.StartedAt)
 	r.Notes = append(f.locateGroups(r.StartedAt), f.vanishedGroupNotes(r.StartedAt)...)
 	due := f.dueGroups(r.StartedAt)
 	p := &plan.Plan{}

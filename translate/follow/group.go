@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -45,8 +46,8 @@ type group struct {
 	raised        map[kafka.TopicPartition]bool // partitions in which another client advanced the target offset since follow last evaluated the group
 	overshotAt    time.Time                     // when another client last committed beyond the translated offset
 	consumedAt    time.Time                     // last commit on the target by a consumer outside the group, such as one using assign()
-	// rereadFor has, by target partition, the targetOffsets whose skip was checked against fresh records.
-	rereadFor map[kafka.TopicPartition][2]int64
+	// confirmed has, by target partition, the last claim of harm that was checked against fresh records.
+	confirmed map[kafka.TopicPartition]fetch.Claim
 	// usedOnTarget is set if the group was last active on the target. It is then never rewound, since it may have failed over.
 	usedOnTarget bool
 	// hadMembersBeforeStart is set until the first evaluation, if only members of an unknown time have set usedOnTarget.
@@ -58,6 +59,8 @@ type group struct {
 
 	residence residence.Residence
 	onSource  sourceActivity
+	// hasLeftoverMembers is set while its members on the source may be those that died with that cluster.
+	hasLeftoverMembers bool
 
 	logStarts map[kafka.TopicPartition]int64 // of the target partitions for which the group has no commit on the source
 	// leavesPartition is set if follow sets no offset in one of those.

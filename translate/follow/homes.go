@@ -67,6 +67,7 @@ func (f *Follower) locateGroups(now time.Time) (notes []GroupStatus) {
 	}
 	isFirstRound := f.pair == nil
 	f.pair = f.viewOfPair(groups, now)
+	f.noteLeftoverMembers(groups, now)
 	for _, g := range groups {
 		before := g.residence
 		if f.isTwoWay {
@@ -76,6 +77,8 @@ func (f *Follower) locateGroups(now time.Time) (notes []GroupStatus) {
 		g.isDue = g.isDue || g.residence.Target != before.Target || g.residence.IsAway() != before.IsAway()
 		if f.isTwoWay {
 			g.reviseFailover()
+		} else {
+			f.noteFailback(g, before.Assigned)
 		}
 		if before.Target == residence.StandbyInDrill || g.residence.Target == residence.StandbyInDrill {
 			g.forgetTestConsumers()
@@ -146,11 +149,17 @@ func (f *Follower) viewOfPair(groups []*group, now time.Time) *flow.Flow {
 		targets = append(targets, snapshotGroup(g.id, describeActivity(g.targetInfo.ProtocolType, onTarget), g.target))
 	}
 	s := f.snapshotWith(sources, targets, now)
+	f.addMoves(s, now)
+	return findFlow(s, f.config.Selection.Flow)
+}
+
+// addMoves adds the present history of cutover to a snapshot, and keeps the result for the plans of this round.
+func (f *Follower) addMoves(s *snapshot.Snapshot, now time.Time) {
 	s.Flows = slices.Clone(s.Flows)
 	if f.config.AddMoves != nil {
 		f.config.AddMoves(s)
 	}
-	return findFlow(s, f.config.Selection.Flow)
+	f.flowsWithMoves, f.movesReadAt = s.Flows, now
 }
 
 func describeActivity(protocol string, isRunning bool) wire.GroupDescription {
@@ -176,7 +185,7 @@ func (f *Follower) unwrittenStatus(g *group) GroupStatus {
 	case residence.StandbyInDrill, residence.UnconfirmedHome, residence.UnconfirmedStandby:
 		return drillStatus(v, g.id)
 	case residence.OnlyHome:
-		if r.IsAway() && !v.Drills.Of(g.id).IsUnderWay() && r.Assigned.Home == residence.OnTarget {
+		if r.IsAway() && !g.hasLeftoverMembers && !v.Drills.Of(g.id).IsUnderWay() && r.Assigned.Home == residence.OnTarget {
 			because := r.Describe(v) + ", so its progress is not written there"
 			return GroupStatus{State: StateRefused, Reason: because, Fix: adviceIfMoved(r)}
 		}

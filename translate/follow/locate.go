@@ -2,6 +2,7 @@ package follow
 
 import (
 	"context"
+	"slices"
 	"sort"
 	"time"
 
@@ -72,7 +73,10 @@ func (f *Follower) translateOffsets(
 		if a.RecordMatch == nil || a.Target == nil {
 			continue
 		}
-		p.CompareOffsets = f.groups[p.Group].offsetsJustAbove(p.To.TopicPartition, a.RecordMatch.Offset)
+		g := f.groups[p.Group]
+		g.addImpactsOfConsumed(p.To.TopicPartition, a)
+		isConsumed := func(offset int64) bool { _, is := fetch.ImpactIfConsumed(a, offset); return is }
+		p.CompareOffsets = slices.DeleteFunc(g.offsetsJustAbove(p.To.TopicPartition, a.RecordMatch.Offset), isConsumed)
 		if leftTheLog := a.Target.Clamp(a.RecordMatch.Offset) != a.RecordMatch.Offset; leftTheLog || len(p.CompareOffsets) > 0 {
 			asked, again = append(asked, *p), append(again, i)
 		}
@@ -82,9 +86,19 @@ func (f *Follower) translateOffsets(
 	}
 	counted, err := f.syncs.TranslateOffsets(ctx, clusters, asked, asSecondReading(o))
 	for i, a := range counted {
+		f.groups[asked[i].Group].addImpactsOfConsumed(asked[i].To.TopicPartition, &a)
 		answers[again[i]] = a
 	}
 	return answers, err
+}
+
+// addImpactsOfConsumed notes that the group's target offset or checkpoint passes only records that it has read on the target.
+func (g *group) addImpactsOfConsumed(tp kafka.TopicPartition, a *planner.TranslationResult) {
+	for _, offset := range g.targetOffsets(tp) {
+		if impact, isConsumed := fetch.ImpactIfConsumed(a, offset); isConsumed {
+			a.Impacts = append(a.Impacts, impact)
+		}
+	}
 }
 
 func asSecondReading(o fetch.RoundOptions) fetch.RoundOptions {

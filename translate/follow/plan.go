@@ -55,23 +55,11 @@ func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time
 	maps.DeleteFunc(sel.TopicMap, func(topic, to string) bool {
 		return !f.source.has(topic) || sel.TargetCandidates != nil && !f.target.has(to)
 	})
-	return planner.NewDraft(f.withRecordsLeftBehind(f.snapshotWith(sources, targets, now)), sel)
-}
-
-// withRecordsLeftBehind adds what the history has learned about such records since follow started.
-func (f *Follower) withRecordsLeftBehind(s *snapshot.Snapshot) *snapshot.Snapshot {
-	if f.pair == nil || f.pair.Moves == nil || len(f.pair.Moves.LeftBehind) == 0 {
-		return s
+	s := f.snapshotWith(sources, targets, now)
+	if f.flowsWithMoves != nil {
+		s.Flows = f.flowsWithMoves
 	}
-	s.Flows = slices.Clone(s.Flows)
-	for i := range s.Flows {
-		if own := &s.Flows[i]; own.Source == f.pair.Source && own.Target == f.pair.Target {
-			moves := *cmp.Or(own.Moves, &snapshot.RecordedMoves{})
-			moves.LeftBehind = f.pair.Moves.LeftBehind
-			own.Moves = &moves
-		}
-	}
-	return s
+	return planner.NewDraft(s, sel)
 }
 
 func (f *Follower) snapshotWith(sources, targets []snapshot.Group, now time.Time) *snapshot.Snapshot {
@@ -142,7 +130,7 @@ func (f *Follower) translate(ctx context.Context, c Config, groups []*group, now
 	positions := w.OffsetsToTranslate()
 	answers, err := f.translateOffsets(ctx, positions, f.roundOptions(c.FetchOptions), now)
 	if err == nil {
-		err = f.rereadForSkips(ctx, lookupResults{positions, answers}, c.FetchOptions, now)
+		err = f.confirmClaims(ctx, lookupResults{positions, answers}, c.FetchOptions, now)
 	}
 	if err != nil {
 		return nil, lookupResults{}, err
@@ -170,6 +158,9 @@ func groupIn(p *plan.Plan, id string) *plan.Group {
 
 // plan translates the offsets of the given groups and updates their status. The returned plan contains only the partitions to commit.
 func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan.Plan, error) {
+	if !f.movesReadAt.Equal(now) { // no group had to be located
+		f.addMoves(f.snapshotWith(nil, nil, now), now)
+	}
 	p, found, err := f.translate(ctx, f.config, due, now)
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // newKeyedFlow has a compacted topic. From offset 300 on, it has rounds of the same 50 keys.
@@ -132,5 +133,61 @@ func TestRecordsCompactedBeforeReplicationAreNotMissing(t *testing.T) {
 		if harm := w.stored("billing").Harm; harm.Missing != 0 {
 			t.Errorf("%+v", harm)
 		}
+	})
+}
+
+// newFlowWithOldValues has 50 records on the target, from offset 340, that newer values of their keys have replaced. The
+// source has only the newer ones, as after a failback. billing has consumed none of them.
+func newFlowWithOldValues(t *testing.T) *testFlow {
+	w := newKeyedFlow(t, 1)
+	keyed := func(topic string, from int64) []*kgo.Record {
+		rs := records(topic, 0, from, from+50)
+		for i, r := range rs {
+			r.Key = fmt.Append(nil, "later", i)
+		}
+		return rs
+	}
+	w.b.produce(keyed(w.b.topic, 1000)...)
+	w.a.produce(keyed(w.a.topic, 350)...)
+	w.b.produce(keyed(w.b.topic, 350)...)
+	w.sync(0, 350, 390)
+	w.ends[0] = 400
+	w.write(0, 50)
+	w.mirror(0, 400, 450)
+	w.a.commit("billing", 310)
+	return w
+}
+
+var fewDuplicates = plan.Options{MaxDuplicates: 10}
+
+func TestGroupIsNotHeldBeforeCompactedRecords(t *testing.T) {
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newFlowWithOldValues(t)
+		w.a.commit("early", 420)
+		f := w.follow(fewDuplicates)
+		f.expect(0, "early", StateRefused, 340)
+		w.b.Compact()
+		w.a.commit("billing", 430)
+		f.expect(4, "billing", StateExact, 470)
+	})
+}
+
+func TestHoldEndsAfterCompaction(t *testing.T) {
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newFlowWithOldValues(t)
+		w.a.commit("billing", 430)
+		f := w.follow(fewDuplicates)
+		f.expect(0, "billing", StateRefused, 340)
+		fetches := w.b.countFetches(new(atomic.Int64))
+		w.b.Compact()
+		for range 29 {
+			f.expect(10, "billing", StateRefused, 340)
+		}
+		if n := fetches.Load(); n != 0 {
+			t.Errorf("%d fetches for a hold that is known", n)
+		}
+		f.expect(20, "billing", StateExact, 470)
 	})
 }
