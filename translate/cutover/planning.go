@@ -46,6 +46,7 @@ func (r *route) plan(ctx context.Context, set history.Set, purpose planPurpose) 
 	s.Request.AllReplicatedTopics = true
 	sel := planner.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
 	sel.Move.IsProducersOnly = len(set.Groups) == 0
+	sel.Move.IsBesideFollow = purpose == forCheck && r.Store.IsFollowed()
 	p, err := r.planWith(ctx, s, sel, purpose)
 	if err != nil {
 		return nil, err

@@ -27,6 +27,7 @@ type Move struct {
 	KeepsTargetOffsets   bool // the operator confirms that the groups have consumed up to their offsets on the target
 	KeepsRestoredOffsets bool // the same, but only for partitions whose source offsets have expired
 	AcceptsLag           bool // the operator goes on without the records that the target lacks
+	IsBesideFollow       bool // mm2doctor follow still commits on the target, and will pause before the move writes
 }
 
 // Stay describes an earlier period that a group spent on a cluster. The group has consumed all records there below the

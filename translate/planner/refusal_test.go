@@ -121,6 +121,27 @@ func TestActiveGroupDoesNotBlockOthers(t *testing.T) {
 	}
 }
 
+func TestCommitOfFollowBetweenTwoReadsIsNoObstacle(t *testing.T) {
+	for name, c := range map[string]struct {
+		isBesideFollow bool
+		leaderEpoch    int32
+		want           finding.Code
+	}{
+		"follow":            {true, -1, 0},
+		"a consumer":        {true, 0, 708},
+		"follow has paused": {false, -1, 708},
+	} {
+		commit := at("a.orders", 1, 350)
+		commit.LeaderEpoch = c.leaderEpoch
+		s := snapshotWith(group(1, "payments", offsets(commit)))
+		s.Previous = snapshotWith(group(1, "payments", offsets(at("a.orders", 1, 300))))
+		sel := planner.Selection{Options: plan.Options{AllowRewind: true}, Move: &planner.Move{IsBesideFollow: c.isBesideFollow}}
+		if got := groupOf(t, build(t, s, sel, nil), "payments").RefusalCode; got != c.want {
+			t.Errorf("%s: got code %d, want %d", name, got, c.want)
+		}
+	}
+}
+
 // TestEmptyGroupThatMovedOnTarget: the result depends on who moved the offset.
 func TestEmptyGroupThatMovedOnTarget(t *testing.T) {
 	moved := func(from, to int64, checkpoint func(*snapshot.CheckpointSummary)) finding.Code {

@@ -139,7 +139,8 @@ func (p *drafter) outsideCommitSince(before *snapshot.Group, g *groupDraft) prob
 		partition := kafka.TopicPartition{Topic: commit.Topic, Partition: commit.Partition}
 		was, wasRead := offsetsBefore[partition]
 		hasMoved := wasRead && was != commit.Offset
-		if hasMoved && !committer.AuthorOf(p.evidenceOf(g.target, commit)).Is(committer.MirrorMaker) {
+		mayBeOfFollow := p.sel.Move != nil && p.sel.Move.IsBesideFollow && commit.LeaderEpoch < 0
+		if hasMoved && !mayBeOfFollow && !committer.AuthorOf(p.evidenceOf(g.target, commit)).Is(committer.MirrorMaker) {
 			return outsideCommit{g, partition, was, commit.Offset}
 		}
 	}
