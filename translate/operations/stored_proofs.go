@@ -177,12 +177,13 @@ func (t storedTranslation) isProof() bool {
 }
 
 // mayBeFollowed reports whether an entry is the measure for the group's target offset. Beside group offset sync that is so
-// only for a busy group that stands above its checkpoint, where MirrorMaker 2 cannot have put it.
+// only for a group that stands above its checkpoint, where MirrorMaker 2 cannot have put it, and whose entry is no proof of
+// that offset: the bound of a busy group, or an assumed offset, as most are in a compacted topic.
 func mayBeFollowed(f *flow.Flow, e *statefile.Entry) bool {
 	if f.IsGroupOffsetSyncOn() == tristate.No {
 		return true
 	}
-	if e.Verdict != exactness.AtOffsetSync {
+	if e.Verdict != exactness.AtOffsetSync && e.Level != proof.Assumed {
 		return false
 	}
 	row := f.ResolveGroupPartition(e.Group, e.Topic, e.Partition)

@@ -7,9 +7,13 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func TestOnlyAnOlderStateFileNeedsAnotherRound(t *testing.T) {
@@ -52,6 +56,28 @@ func TestOnlyAStateFileReplacesWhatASnapshotKnows(t *testing.T) {
 		got := []int{len(f.StoredLosses), len(f.StoredObstacles), len(f.SavedOffsets), int(f.StateWrittenAt)}
 		if !slices.Equal(got, slices.Repeat([]int{c.want}, 4)) {
 			t.Errorf("%s: losses, obstacles, saved offsets and time are %v, want all %d", c.name, got, c.want)
+		}
+	}
+}
+
+func TestAssumedOffsetAboveTheCheckpointIsTheMeasureBesideGroupOffsetSync(t *testing.T) {
+	for name, c := range map[string]struct {
+		level           proof.Level
+		aboveCheckpoint int64
+		want            bool
+	}{
+		"assumed":                   {proof.Assumed, 5, true},
+		"assumed, at a checkpoint":  {proof.Assumed, 0, false},
+		"proved, and so confirming": {proof.Proved, 5, false},
+	} {
+		s := flows.NewSmall(t, mm2.V(3, 9, 1))
+		var checkpoint int64
+		s.Checkpoint(func(k *snapshot.Checkpoint) { checkpoint = k.Downstream })
+		s.Commit(1, func(o *snapshot.CommittedOffset) { o.Offset = checkpoint + c.aboveCheckpoint })
+		entry := &statefile.Entry{Group: "billing", Topic: "orders", Verdict: exactness.Exact}
+		entry.Level = c.level
+		if got := mayBeFollowed(flow.NewModel(s.Snapshot).Flows[0], entry); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
 	}
 }
