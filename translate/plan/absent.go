@@ -23,7 +23,8 @@ func (r *Row) harm() statefile.Harm {
 		DeletedOnTarget: r.DeletedOnTarget,
 		MinDeleted:      r.MinDeleted,
 		DeletedOnBoth:   r.DeletedOnBoth,
-		Missing:         r.Missing,
+		Missing:         r.Missing + r.Replayed,
+		Replayed:        r.Replayed,
 		MaxMissing:      r.MaxMissing,
 		CountedFrom:     r.CountedFrom,
 	}

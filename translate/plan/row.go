@@ -94,6 +94,8 @@ type Row struct {
 	MaxMissing int64 `json:"missingUpTo,omitempty"`
 	// MissingSinceFailover is how many of Missing an earlier failover has left behind on the source.
 	MissingSinceFailover int64 `json:"missingSinceFailover,omitempty"`
+	// Replayed counts the records that Missing leaves out, because the operator has said that they were produced again.
+	Replayed int64 `json:"-"`
 	// LeftBehind is set in a failback if the group has yet to consume records that its failover has left on the target, and
 	// has consumed later ones.
 	LeftBehind *LeftBehind `json:"leftBehind,omitempty"`

@@ -115,7 +115,7 @@ func (d *Draft) countAbsent(x *rowDraft, t *TranslationResult, c *choice) {
 			absent.Dropped = t.holes().MissingFromExact(proof.OffsetPair{Source: commit, Target: c.proposed})
 		}
 		savedFrom := max(entry.Offset, entry.Harm.CountedFrom)
-		stillAbsent := entry.Harm.Absent().After(from - savedFrom)
+		stillAbsent := entry.Harm.AsStored().Absent().After(from - savedFrom)
 		absent = absent.Or(stillAbsent)
 	}
 
@@ -126,8 +126,9 @@ func (d *Draft) countAbsent(x *rowDraft, t *TranslationResult, c *choice) {
 		surelyDeleted := max(absent.Deleted.Min, x.minDeletedByBounds(t, c))
 		row.MinDeleted = min(row.DeletedOnTarget, surelyDeleted)
 	}
-	left := t.holes().LeftBehind
-	absent.Dropped = left.WithoutReplayed(absent.Dropped, from)
+	left, withReplayed := t.holes().LeftBehind, absent.Dropped
+	absent.Dropped = left.WithoutReplayed(withReplayed, from)
+	row.Replayed = withReplayed.Min - absent.Dropped.Min
 	row.Missing, row.MaxMissing = absent.Dropped.Min, absent.Dropped.Max
 	row.MissingSinceFailover = left.NotReplayed().Explain(absent.Dropped, from)
 	row.DeletedOnBoth = max(0, min(from-commit, row.DeletedOnTarget-absent.Deleted.Max))

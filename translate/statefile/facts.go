@@ -27,6 +27,9 @@ type Harm struct {
 	DeletedOnBoth   int64 `json:"goneOnBoth,omitempty"`
 	Missing         int64 `json:"missing,omitempty"`
 	MaxMissing      int64 `json:"missingUpTo,omitempty"`
+	// Replayed is the part of Missing that the operator has produced again. It is not stored: a file may be older or newer
+	// than the replay, so it always has the whole count, and its reader subtracts what the history says.
+	Replayed int64 `json:"-"`
 	// CountedFrom is the source's log start offset if that lay above the commit, and otherwise 0.
 	CountedFrom int64 `json:"countedFrom,omitempty"`
 	// Hold has the offset that was first proposed, and the cost of either choice.
@@ -38,9 +41,15 @@ type Harm struct {
 // Absent counts the unconsumed records that only the source has. What both clusters have deleted is no loss of a failover.
 func (h Harm) Absent() loss.Absent {
 	return loss.Absent{
-		Dropped: loss.Count{Min: h.Missing, Max: max(h.Missing, h.MaxMissing)},
+		Dropped: loss.Count{Min: h.Missing - h.Replayed, Max: max(h.Missing, h.MaxMissing)},
 		Deleted: loss.Count{Min: h.MinDeleted, Max: max(h.MinDeleted, h.DeletedOnTarget-h.DeletedOnBoth)},
 	}
+}
+
+// AsStored returns what a file keeps of h.
+func (h Harm) AsStored() Harm {
+	h.Replayed = 0
+	return h
 }
 
 // GroupNames returns the source's groups that the file knows apart from their offsets, sorted. s may be nil.

@@ -63,7 +63,8 @@ func withComparison(row flow.GroupPartition, absent loss.Absent, c *snapshot.Rec
 
 var storedAbsencesCache flow.Cache[map[rowID][]snapshot.StoredLoss]
 
-// storedAbsence returns what is certain to remain, from a source offset on, of the loss that the state files know.
+// storedAbsence returns what is certain to remain, from a source offset on, of the loss that the state files know. Like
+// the other counts, it includes records that were replayed.
 func storedAbsence(row flow.GroupPartition, from int64) (absent loss.Absent) {
 	if len(row.Flow.StoredLosses) == 0 {
 		return absent
