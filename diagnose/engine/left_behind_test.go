@@ -10,7 +10,11 @@ import (
 )
 
 func TestSampleBlamesNoSettingForRecordsLeftBehind(t *testing.T) {
-	for missing, isReported := range map[int64]bool{300: false, 301: true} {
+	for missing, isReported := range map[snapshot.SampledRecords]bool{
+		{Count: 300, LastOffset: 2089}: false,
+		{Count: 301, LastOffset: 2089}: true,
+		{Count: 1, LastOffset: 2090}:   true,
+	} {
 		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-123/bundle.json")
 		left := loss.LeftRange{Source: proof.Range{Start: 1790, End: 2090}, TargetEnd: 1790, Records: loss.Exactly(300), IsLocated: true}
 		s.Flows[0].Moves = &snapshot.RecordedMoves{LeftBehind: []snapshot.LeftBehind{{
@@ -19,11 +23,11 @@ func TestSampleBlamesNoSettingForRecordsLeftBehind(t *testing.T) {
 		s.Flows[0].ContentSamples = []snapshot.ContentSample{{
 			Topic: "orders", Partition: 1,
 			Compared: snapshot.SampledRecords{Count: 500, LastOffset: 2090},
-			Missing:  snapshot.SampledRecords{Count: missing, LastOffset: 2089},
+			Missing:  missing,
 		}}
 		r, _ := Run(s, Options{})
 		if got := flows.FindingOf(r, "MM2D-128") != nil; got != isReported || flows.FindingOf(r, "MM2D-123") == nil {
-			t.Errorf("%d missing records: %s", missing, flows.IndexSeverities(r))
+			t.Errorf("%+v missing records: %s", missing, flows.IndexSeverities(r))
 		}
 	}
 }

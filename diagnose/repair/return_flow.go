@@ -131,7 +131,7 @@ func (r *ReturnFlow) whatToRenew() string {
 	case mm2.ModeMSKConnect:
 		return "Renew any export that watch or the chart's pod reads, with both directions."
 	}
-	return "If watch or the chart's pod reads a copy of that file, update the copy."
+	return "If watch or the chart's pod has its own configuration file, make the same change there."
 }
 
 // BreakLoopStep marks a step by which f leaves topics to the other flow. If f got them back, it would continue at its

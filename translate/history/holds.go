@@ -58,7 +58,7 @@ func (h *History) isAboutToWrite(e Entry) bool {
 func (r *Reader) Between(from, to plan.Cluster) (*History, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	// The waves are read again after their locks are tested, since a process may write and end in between.
+	// The waves are reloaded after their locks are tested, since a process may write and end in between.
 	_ = r.refresh()
 	stopped := map[string]bool{}
 	for _, w := range r.waves {

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // The records that a failover has left behind are known from two sources: their export, and the plans of the failback,
@@ -46,7 +47,7 @@ func (h *History) LeftBehindToReport(alias string) []*snapshot.LeftBehind {
 }
 
 // LeftBehindByMove has what is known for failovers, and for the failbacks that have followed them. Its key is the time of the
-// move's write in nanoseconds, which stays the same when the waves are read again.
+// move's write in nanoseconds, which stays the same when the waves are reloaded.
 type LeftBehindByMove map[int64]*snapshot.LeftBehind
 
 // Of returns nil if nothing is known, and for any other move.
@@ -89,8 +90,8 @@ func (h *History) leftBehindAlong(f *flow.Flow, cache leftBehindCache) (all []sn
 			continue
 		}
 		wasRecreated := func(r snapshot.LeftRange) bool {
-			differs := func(then, now string) bool { return then != "" && now != "" && then != now }
-			return differs(r.TopicID, clusters[known.From].TopicID(r.Topic)) || differs(r.TargetTopicID, clusters[known.To].TopicID(r.Topic))
+			return planner.IDsDiffer(r.TopicID, clusters[known.From].TopicID(r.Topic)) ||
+				planner.IDsDiffer(r.TargetTopicID, clusters[known.To].TopicID(r.Topic))
 		}
 		left := *known
 		left.Ranges = slices.Clone(left.Ranges)

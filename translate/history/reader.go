@@ -29,7 +29,7 @@ type Reader struct {
 	files    []fs.FileInfo // of the store, just before that
 	lastNote string
 	late     lateCommits
-	// leftBehind is emptied whenever the waves are read again.
+	// leftBehind is emptied whenever the waves are reloaded.
 	leftBehind leftBehindCache
 	consumed   map[mm2.FlowID]planner.ConsumedRanges // by these waves
 }

@@ -48,7 +48,7 @@ func (p *drafter) checkStateFile() problem {
 	case state == nil:
 	case state.Flow != p.flow.Name():
 		return stateOfOtherFlow{}
-	case idsDiffer(state.TargetID, p.to.ID.OrZero()):
+	case IDsDiffer(state.TargetID, p.to.ID.OrZero()):
 		return stateOfOtherTarget{}
 	}
 	return nil
@@ -66,9 +66,9 @@ func (p *drafter) checkSavedSnapshot() problem {
 	switch {
 	case flowIn(saved, p.flow.Name()) == nil:
 		return snapshotOfOtherFlow{}
-	case idsDiffer(targetID, p.to.ID.OrZero()):
+	case IDsDiffer(targetID, p.to.ID.OrZero()):
 		return snapshotOfOtherTarget{targetID}
-	case p.sel.State != nil && idsDiffer(sourceID, p.sel.State.SourceID):
+	case p.sel.State != nil && IDsDiffer(sourceID, p.sel.State.SourceID):
 		return snapshotOfOtherSource{sourceID}
 	}
 	return nil

@@ -48,7 +48,7 @@ func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft, author committer.
 
 	stay, hasStayed := move.stayOf(g.group.Group)
 	departure, wasObserved := stay.Departure[row.TargetPartition()]
-	isDepartureValid := wasObserved && !idsDiffer(departure.TopicID, row.TargetTopicID)
+	isDepartureValid := wasObserved && !IDsDiffer(departure.TopicID, row.TargetTopicID)
 	// Without a recorded stay, the commit may be that of a drill, which --allow-rewind discards.
 	keepsCommitWithoutStay := row.SourceOrigin == plan.FromNowhere && !p.sel.Options.AllowRewind
 

@@ -19,7 +19,7 @@ func (p *drafter) addFailover(mapping *partitionMapping, forward OffsetSyncsRef)
 	// The rows are those of the failover, so their source is the target of this failback, and vice versa.
 	var failover account.Failover
 	for _, row := range p.sel.Failovers[mapping.To.TopicPartition] {
-		if idsDiffer(row.TopicID, mapping.targetTopicID) { // the topic was recreated since
+		if IDsDiffer(row.TopicID, mapping.targetTopicID) { // the topic was recreated since
 			continue
 		}
 		failover.HasHappened = true

@@ -57,7 +57,6 @@ func (d *Draft) leftBehindAt(x *rowDraft, c *choice) *plan.LeftBehind {
 	left.Range, left.IsLocated = found.Range, found.IsLocated
 	left.Records, left.Unread = loss.Count(found.Records), loss.Count(found.Unread)
 	if saved := d.lastSavedRange(x); saved != nil && saved.Source.Intersect(found.Range).Len() > 0 {
-		// An export leaves out the records of a compacted topic whose keys have newer values.
 		hasAll := found.IsLocated && found.Range.End <= saved.Source.End && !x.Syncs.Topics.IsCompacted
 		left.Records = narrowed(left.Records, saved.From(found.Range.Start), hasAll)
 		left.Unread = narrowed(left.Unread, saved.From(offset), hasAll)

@@ -71,13 +71,13 @@ func (d *Draft) mayLackRecordsOfRecreatedSource(x *rowDraft) bool {
 func (d *Draft) isRecreatedSince(r *plan.Row, at int64) bool {
 	if s := d.sel.State; s != nil {
 		for id, seen := range s.Index().Seen[r.TargetTopic] {
-			if seen >= at && idsDiffer(id, r.TargetTopicID) {
+			if seen >= at && IDsDiffer(id, r.TargetTopicID) {
 				return true
 			}
 		}
 	}
 	if b := d.sel.SavedSnapshot; b != nil && b.TakenAt >= at {
-		return idsDiffer(d.capturedTarget().TopicID(r.TargetTopic), r.TargetTopicID)
+		return IDsDiffer(d.capturedTarget().TopicID(r.TargetTopic), r.TargetTopicID)
 	}
 	return false
 }
@@ -95,7 +95,7 @@ func (d *Draft) restsOnRecreatedTarget(r *plan.Row, c *choice) bool {
 		return false
 	}
 	for id := range s.Index().Seen[r.TargetTopic] {
-		if idsDiffer(id, r.TargetTopicID) {
+		if IDsDiffer(id, r.TargetTopicID) {
 			return true
 		}
 	}

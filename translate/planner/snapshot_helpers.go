@@ -51,8 +51,8 @@ func wasNeverWritten(c *flow.Cluster, topic string) bool {
 	return exists && !slices.ContainsFunc(t.Partitions, mayBeWritten)
 }
 
-// idsDiffer reports whether two ids are both known and differ: a topic was recreated, or a cluster is another one.
-func idsDiffer(a, b string) bool { return a != "" && b != "" && a != b }
+// IDsDiffer reports whether two ids are both known and differ: a topic was recreated, or a cluster is another one.
+func IDsDiffer(a, b string) bool { return a != "" && b != "" && a != b }
 
 func failedBecause(why string) *snapshot.UnknownReason {
 	return &snapshot.UnknownReason{Code: snapshot.ReasonFailed, Why: why}

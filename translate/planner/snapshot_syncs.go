@@ -84,7 +84,7 @@ func (ss *SnapshotSyncs) isRecreated(target ClusterPartition) bool {
 		ss.clusters[alias] = clusters
 	}
 	saved, current := clusters[0], clusters[1]
-	return idsDiffer(saved.TopicID(target.Topic), current.TopicID(target.Topic))
+	return IDsDiffer(saved.TopicID(target.Topic), current.TopicID(target.Topic))
 }
 
 // FillMissingBounds sets SyncBounds from the saved offset syncs in each result that has none yet. The two lists have

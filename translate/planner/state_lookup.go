@@ -63,7 +63,7 @@ func (d *Draft) isNewerThanRow(entry *statefile.Entry, row *plan.Row) bool {
 // matchesLogs reports whether a state file entry still applies: no topic was recreated, and the target log still
 // reaches it.
 func matchesLogs(row *plan.Row, entry *statefile.Entry) bool {
-	wasRecreated := idsDiffer(entry.TargetTopicID, row.TargetTopicID) || idsDiffer(entry.TopicID, row.TopicID)
+	wasRecreated := IDsDiffer(entry.TargetTopicID, row.TargetTopicID) || IDsDiffer(entry.TopicID, row.TopicID)
 	return entry.TargetTopic == row.TargetTopic && entry.Target <= row.TargetLogEnd && !wasRecreated
 }
 
@@ -80,7 +80,7 @@ func (d *Draft) reportUnusedState() {
 	case d.sel.Move != nil && state.IsBetween(d.flow.Dst.ID.OrZero(), d.flow.Src.ID.OrZero()): // a way back keeps the failover's file
 	case !d.isStateOfFlow(state):
 		d.addCaveat(d.stateOfOtherFlowCaveat(state))
-	case idsDiffer(state.SourceID, d.flow.Src.ID.OrZero()), idsDiffer(state.TargetID, d.flow.Dst.ID.OrZero()):
+	case IDsDiffer(state.SourceID, d.flow.Src.ID.OrZero()), IDsDiffer(state.TargetID, d.flow.Dst.ID.OrZero()):
 		d.addCaveat(stateOfOtherClustersCaveat(state))
 	}
 }

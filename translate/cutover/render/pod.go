@@ -45,7 +45,7 @@ func (p PodOptions) renewalField(fix *finding.Fix) layout.Field {
 			Command: p.RenewConfigCommand(p.ExportCommand),
 		}
 	case editsFile:
-		return layout.Field{Label: "then", Text: fmt.Sprintf("The pod has a read-only copy of that file. Outside the pod, "+
+		return layout.Field{Label: "then", Text: fmt.Sprintf("The pod's configuration file is read-only. Outside the pod, "+
 			"change MirrorMaker 2's own, and %s in the %s %s. %s.", p.ConfigKey, p.ConfigKind, p.ConfigName, delay)}
 	}
 	return layout.Field{}

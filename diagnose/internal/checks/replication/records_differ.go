@@ -2,7 +2,6 @@ package replication
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -72,10 +71,9 @@ type differingRecords struct {
 
 // wereLeftBehind reports whether a failover explains all the records. MM2D-123 then names the groups that lack them.
 func (p differingRecords) wereLeftBehind() bool {
-	left := offsetbounds.HolesOf(p.row).LeftBehind
-	hasLast := func(r loss.LeftRange) bool { return r.Source.Contains(p.records.LastOffset) }
-	i := slices.IndexFunc(left, hasLast)
-	return p.kind == differenceMissing && i >= 0 && p.records.Count <= left[i].Records.Min
+	missing := p.records.Count
+	latestStart := p.records.LastOffset - missing + 1
+	return p.kind == differenceMissing && offsetbounds.HolesOf(p.row).LeftBehind.Explain(loss.Exactly(missing), latestStart) == missing
 }
 
 // severity is Error if consumers lose records or their content, and no transform asks for that.
