@@ -36,4 +36,7 @@ func TestFailoverAfterTheWorkerIsLost(t *testing.T) {
 	worker.Close()
 	expect(failover+" --yes --no-wait"+input, "no Connect worker answers", "It resumes by itself")
 	expect("cutover status --target "+pair.TargetAddrs[0], "app-00", "old records after new ones")
+	if _, report, _ := run("cutover", "report", "-o", "markdown"); !strings.Contains(report, "app-00") || strings.Contains(report, "seen to be stopped") {
+		t.Errorf("the report keeps a note that is soon out of date, or lacks the group:\n%s", report)
+	}
 }
