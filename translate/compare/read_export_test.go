@@ -34,6 +34,22 @@ func TestReadExport(t *testing.T) {
 	}
 }
 
+func TestExportSavedByAnEditor(t *testing.T) {
+	const line = `{"topic":"orders","targetTopic":"orders","partition":0,"offset":5,"timestamp":1,"status":"missing","value":"x"}` + "\r\n"
+	wide := strings.Join(strings.Split(line, ""), "\x00") + "\x00"
+	for text, want := range map[string]string{
+		"\uFEFF" + line:   "<nil>",
+		"\xff\xfe" + wide: "it is in UTF-16; convert it to UTF-8",
+		wide:              "it is in UTF-16; convert it to UTF-8",
+		line + line[:40]:  "it is cut off in record 2",
+	} {
+		report, err := ReadExport(strings.NewReader(text))
+		if fmt.Sprint(err) != want || err == nil && report.Topics[0].RecordRanges[0].Source.First != 5 || !IsExport([]byte(text)) {
+			t.Errorf("%q: %+v, %v", text, report, err)
+		}
+	}
+}
+
 func FuzzReadExport(f *testing.F) {
 	f.Add(exportOfTwoTopics)
 	f.Fuzz(func(t *testing.T, text string) {

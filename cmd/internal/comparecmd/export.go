@@ -89,7 +89,7 @@ func (o *compareOptions) checkExport(outs []output.Destination) error {
 	case o.Export == "-", err == nil && !info.Mode().IsRegular():
 		return problem.Usagef("--export %s: must be a regular file, so that it is written completely or not at all", o.Export)
 	}
-	if err := output.CheckPaths(o.InputFiles(), outs, o.Export); err != nil {
+	if err := output.CheckPathsWithExport(o.InputFiles(), outs, o.Export); err != nil {
 		return err
 	}
 	if err := output.CheckWritable(o.Export); err != nil {

@@ -4,16 +4,30 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/compare"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 // CheckPaths validates output files before a command does any work. It rejects unwritable report files, and outputs that would
-// overwrite an input, another output or a journal (the only way to roll back a write).
+// overwrite an input, another output, or a file that cannot be made again: a journal, a wave or an export.
 func CheckPaths(inputs []string, outs []Destination, more ...string) error {
+	return checkPaths(inputs, outs, more, "")
+}
+
+// CheckPathsWithExport is CheckPaths for a command that writes an export, which may replace an earlier one.
+func CheckPathsWithExport(inputs []string, outs []Destination, export string) error {
+	if operations.IsStateFile(export) {
+		return problem.Usagef("%s is a state file, which the next failover needs; specify another file for --export", export)
+	}
+	return checkPaths(inputs, outs, []string{export}, export)
+}
+
+func checkPaths(inputs []string, outs []Destination, more []string, export string) error {
 	files := slices.Clone(more)
 	for _, out := range outs {
 		files = append(files, out.File)
@@ -27,8 +41,10 @@ func CheckPaths(inputs []string, outs []Destination, more ...string) error {
 			return problem.Usagef("%s is used for two outputs, and the second would overwrite the first; use a separate file for each", file)
 		case FileHasFormat(file, apply.IsJournal):
 			return problem.Usagef("%s is a journal, the only way to roll back what was written to Kafka; specify another output file", file)
-		case err == nil && strings.HasSuffix(file, ".wave.json"):
+		case err == nil && history.IsStoredFile(file):
 			return problem.Usagef("%s is the record of a wave, which says where its groups are; specify another output file", file)
+		case file != export && FileHasFormat(file, compare.IsExport):
+			return problem.Usagef("%s is an export, whose records may exist nowhere else; specify another output file", file)
 		case slices.ContainsFunc(inputs, isIt):
 			return problem.Usagef("%s is needed by this command, and would be overwritten by its output; specify another output file", file)
 		}
