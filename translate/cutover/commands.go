@@ -18,7 +18,7 @@ func (r *route) taskCommand(t history.Task) string {
 	case history.TaskRepairFlow:
 		return r.DiagnoseCommand("--flow", mm2.FlowID{Source: t.From, Target: t.To}.FlagValue())
 	case history.TaskExportLost:
-		return r.CompareCommand(ExportFlags(t.Export.File, t.From, t.To, t.Export.Topics)...)
+		return r.CompareCommand(ExportFlags(t.ExportFile, t.From, t.To)...)
 	}
 	return r.moveCommand(t.Forward)
 }
@@ -109,21 +109,8 @@ func (r *route) withFailoverAdvice(err error) error {
 	return err
 }
 
-// maxTopicFlags limits the topics that a printed command names one by one.
-const maxTopicFlags = 20
-
 // ExportFlags returns the flags of `compare --export` that save the records which a lost source did not replicate. They
 // allow target-only records, because producers have written to the target since.
-//
-// They cover all topics of the flow. Those of the move that keep their names are also named, because the way back
-// excludes them from the flow.
-func ExportFlags(file, source, target string, topics []history.TopicMove) []string {
-	flags := []string{"--flow", source + ":" + target, "--accept", "target-only", "--export", file}
-	if len(topics) > 0 && len(topics) <= maxTopicFlags && !history.RenamesTopics(topics) {
-		flags = append(flags, "--topic", "*")
-		for _, t := range topics {
-			flags = append(flags, "--topic", t.Topic)
-		}
-	}
-	return flags
+func ExportFlags(file, source, target string) []string {
+	return []string{"--flow", source + ":" + target, "--accept", "target-only", "--export", file}
 }

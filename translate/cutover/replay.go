@@ -29,8 +29,7 @@ func (r *route) replayOf(left *snapshot.LeftBehind, flows history.FlowsBySource)
 		DeclineCommand:  r.RunCommand(wave, "--accept", AcceptNoReplay),
 	}
 	if !left.IsSaved() {
-		export := r.history.ExportOf(left.From)
-		replay.ExportCommand = r.CompareCommand(ExportFlags(export.File, left.From, left.To, export.Topics)...)
+		replay.ExportCommand = r.CompareCommand(ExportFlags(r.history.ExportFileOf(left.From), left.From, left.To)...)
 	}
 	return replay
 }

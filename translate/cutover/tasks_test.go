@@ -43,13 +43,6 @@ func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
 	}
 }
 
-func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
-	flags := ExportFlags("lost.jsonl", "a", "b", []history.TopicMove{{Topic: "orders", TargetTopic: "orders"}})
-	if got := strings.Join(flags, " "); !strings.HasSuffix(got, "lost.jsonl --topic * --topic orders") {
-		t.Error(got)
-	}
-}
-
 func TestOnlyTheConnectorsOfALostWorkerAreStopped(t *testing.T) {
 	f := snapshot.Flow{
 		Source:          "b",

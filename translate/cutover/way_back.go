@@ -145,8 +145,8 @@ func (r *route) stepWithInstructions(ctx context.Context, step history.Step, sta
 	out, home := Step{Kind: step.Kind, State: step.State}, r.history.Home
 	switch {
 	case step.Kind == history.StepSaveLost:
-		out.File = step.Export.File
-		out.Command = r.taskCommand(history.Task{Kind: history.TaskExportLost, From: home.Source, To: home.Target, Export: step.Export})
+		out.File = step.ExportFile
+		out.Command = r.taskCommand(history.Task{Kind: history.TaskExportLost, From: home.Source, To: home.Target, ExportFile: step.ExportFile})
 	case step.Kind == history.StepMoveBack && len(step.Tasks) > 0:
 		out.Command = r.taskCommand(step.Tasks[0])
 	case step.Kind == history.StepKeepState:

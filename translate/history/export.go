@@ -146,6 +146,21 @@ func (s Store) LeftBehindOn(f ComparedFlow) (all []*snapshot.LeftBehind, _ error
 	return all, err
 }
 
+// TopicsToExport returns the topics of the last failover along a flow that keep their names. The way back excludes those
+// from the flow, and an export must cover them all the same.
+func (s Store) TopicsToExport(f ComparedFlow) (topics []string, _ error) {
+	_, outages, err := s.outagesOf(f)
+	if len(outages) == 0 {
+		return nil, err
+	}
+	for _, t := range outages[len(outages)-1].topics() {
+		if t.Topic == t.TargetTopic {
+			topics = append(topics, t.Topic)
+		}
+	}
+	return topics, nil
+}
+
 // SavedExport is the result of compare --export.
 type SavedExport struct {
 	File   string

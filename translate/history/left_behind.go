@@ -295,8 +295,5 @@ func replayTask(left *snapshot.LeftBehind) Task {
 	return t
 }
 
-// ExportOf returns where to save the records that the last failover from a cluster has left there. There must be one.
-func (h *History) ExportOf(alias string) *Export {
-	o := h.lastOutageOf(alias)
-	return &Export{File: o.last().Wave.ExportFile(o.last().Move), Topics: o.topics()}
-}
+// ExportFileOf returns where to save the records that the last failover from a cluster has left there. There must be one.
+func (h *History) ExportFileOf(alias string) string { return h.lastOutageOf(alias).suggestedExport() }

@@ -63,6 +63,9 @@ func (h *History) lastOutageBegin(alias string) int64 {
 // last returns the failover with which the export and the replay are recorded.
 func (o *outage) last() Entry { return o.failovers[len(o.failovers)-1] }
 
+// suggestedExport returns the name of the export in printed commands.
+func (o *outage) suggestedExport() string { return o.last().Wave.ExportFile(o.last().Move) }
+
 // topics returns the topics that producers wrote on the lost cluster, each as its first failover has recorded it.
 func (o *outage) topics() (topics []TopicMove) {
 	isListed := map[string]bool{}

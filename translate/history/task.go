@@ -21,7 +21,7 @@ type Task struct {
 	Forward, Back *NextMove
 
 	Failure    *Failure             // set for TaskRepairFlow
-	Export     *Export              // set for TaskExportLost
+	ExportFile string               // set for TaskExportLost
 	LeftBehind *snapshot.LeftBehind // set for TaskReplayLost
 
 	// OldTaskSeconds is how long a checkpoint task with the earlier settings may go on committing after a change.
@@ -115,12 +115,6 @@ type NextMove struct {
 type Failure struct {
 	ConnectorClass string
 	Message        string
-}
-
-// Export says where to save the records that a failover has left behind, and which topics that move took.
-type Export struct {
-	File   string
-	Topics []TopicMove
 }
 
 // isUnsafeInLoop reports whether a task must be withheld while topics are replicated in a loop, because it would

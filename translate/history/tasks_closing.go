@@ -81,10 +81,9 @@ func (m migration) exportTask() Task {
 	groups := slices.Concat(m.moved, m.staying)
 	t := m.forwardTask(TaskExportLost)
 	t.Topics = m.producerTopics(groups)
-	t.Export = &Export{Topics: m.history.arrivalOn(m.to, groups).Topics}
 	for _, e := range m.history.Written {
 		if e.IsFailover() && e.From.Alias == m.from {
-			t.Export.File = e.Wave.ExportFile(e.Move)
+			t.ExportFile = e.Wave.ExportFile(e.Move)
 		}
 	}
 	return t

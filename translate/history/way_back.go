@@ -26,7 +26,7 @@ type Step struct {
 	// Tasks are those of RemainingTasks that the step carries out together.
 	Tasks []Task
 
-	Export *Export // set for StepSaveLost
+	ExportFile string // set for StepSaveLost
 	// Arrival is set if the step changes MirrorMaker 2. The flow from Arrival.To must replicate what was produced to
 	// Topics since then.
 	Arrival *Arrival
@@ -158,9 +158,9 @@ func (c cycle) tasksFrom(alias string, kinds ...TaskKind) []Task {
 
 func (c cycle) saveLost(files LocalFiles, replicate Step) Step {
 	s := Step{Kind: StepSaveLost, State: StepToDo, Tasks: c.tasksFrom(c.home(), TaskExportLost)}
-	s.Export = &Export{File: c.history.LastExport(), Topics: c.failover.Topics}
+	s.ExportFile = c.history.LastExport()
 	if len(s.Tasks) > 0 {
-		s.Export = s.Tasks[0].Export
+		s.ExportFile = s.Tasks[0].ExportFile
 	}
 
 	// A comparison no longer finds the records once the flow has delivered them.

@@ -2,6 +2,7 @@ package comparecmd
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -10,6 +11,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
+
+// failedOverTopics returns the topics that an export covers even if the flow excludes them, as far as both clusters have them.
+func (o *compareOptions) failedOverTopics(along history.ComparedFlow, choice compare.TopicSelection) []string {
+	topics, _ := o.History.Store.TopicsToExport(along) // explainLeftBehind reports the error
+	return slices.DeleteFunc(topics, func(topic string) bool {
+		return !slices.Contains(choice.SourceTopics, topic) || !slices.Contains(choice.TargetTopics, topic)
+	})
+}
 
 // recordExport tells the history what was saved, if a failover has left the flow's source. A failure is only a note, because
 // the records are in the file all the same.

@@ -83,6 +83,11 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	if err := checkTopicsExist(ctx, source, choice); err != nil {
 		return nil, err
 	}
+	along := history.ComparedFlow{SourceID: source.ClusterID(), TargetID: target.ClusterID()}
+	along.Source, along.Target = sides.source.Alias, sides.target.Alias
+	if o.Export != "" && len(o.Topics) == 0 {
+		choice.ExplicitTopics = o.failedOverTopics(along, choice)
+	}
 	choice.FindTargetsByContent = func(topics []string) (planner.TargetCandidates, error) {
 		limit, _ := cmdline.ParseBudget(cmdline.DefaultBudget)
 		copies, _, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{
@@ -109,8 +114,6 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	if namesAll := len(o.Topics) > 0 && len(choice.ExplicitTopics) == len(o.Topics); !namesAll && source.MayHideTopics(ctx) {
 		report.MarkInconclusive("ACLs may hide source topics from this user; specify each with --topic, or grant the ACLs that mm2doctor acls prints with the same inputs and --for compare")
 	}
-	along := history.ComparedFlow{SourceID: source.ClusterID(), TargetID: target.ClusterID()}
-	along.Source, along.Target = sides.source.Alias, sides.target.Alias
 	if o.Export != "" {
 		report, o.purgedTopics = report.WithoutPurgedRepartitionTopics()
 		o.exported = o.export(ctx, report, source, target)

@@ -55,7 +55,7 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	if left := r.LeftBehind.Of(m); left != nil && left.IsCounted {
 		return []layout.Field{next, wayBack}
 	}
-	export := cutover.ExportFlags(w.ExportFile(m), m.From.Alias, m.To.Alias, m.Topics)
+	export := cutover.ExportFlags(w.ExportFile(m), m.From.Alias, m.To.Alias)
 	lost := layout.Field{
 		Label: "lost",
 		Text: fmt.Sprintf("When %q returns, this command counts and saves the records that were "+
