@@ -17,14 +17,24 @@ func NameFailover(l *snapshot.LeftBehind) string {
 
 // DescribeExport says, in a sentence without its period, where the records that a failover has left behind were saved.
 func DescribeExport(l *snapshot.LeftBehind) string {
+	var sentences []string
 	switch files := strings.Join(l.Files, ", "); {
-	case files == "":
-		return "No export of them is known"
-	case !l.IsSaved():
-		return "Some of them are saved in " + files
-	default:
+	case files != "" && l.IsSaved() && len(l.ExportFaults) == 0:
 		return "They are saved in " + files
+	case files != "":
+		sentences = append(sentences, "Some of them are saved in "+files)
+	case len(l.ExportFaults) == 0:
+		return "No export of them is known"
 	}
+	for _, fault := range l.ExportFaults {
+		sentences = append(sentences, DescribeExportFault(fault))
+	}
+	return strings.Join(sentences, ". ")
+}
+
+// DescribeExportFault returns a sentence without its period.
+func DescribeExportFault(fault snapshot.ExportFault) string {
+	return "The export " + fault.File + " cannot be relied on: " + fault.Reason
 }
 
 // ListPassed lists groups with their numbers of records, the highest first: "slow 34, billing 8". A limit of 0 lists all.

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -20,9 +21,17 @@ type LeftBehind struct {
 	IsCounted bool `json:"counted,omitempty"`
 	// Files are the exports that have records of Ranges.
 	Files []string `json:"files,omitempty"`
+	// ExportFaults has the exports that are missing or damaged. They concern the files of this machine, and are not stored.
+	ExportFaults []ExportFault `json:"-"`
 	// Passed lists the groups that were moved back to offsets above records that they had not consumed, by name.
 	Passed []PassedRecords `json:"passed,omitempty"`
 	Replay ReplayAnswer    `json:"replay,omitempty"`
+}
+
+// ExportFault says why a file does not count as the export of a failover.
+type ExportFault struct {
+	File   string `json:"file"`
+	Reason string `json:"reason"`
 }
 
 // LeftRange is the part of a LeftBehind that lies in one partition.
@@ -31,6 +40,8 @@ type LeftRange struct {
 	Partition int32  `json:"partition"`
 	loss.LeftRange
 	IsSaved bool `json:"saved,omitempty"`
+	// WasSaved is set instead if the export has been deleted or changed since. What it has counted still holds.
+	WasSaved bool `json:"-"`
 	// StaysBehind is set once replication has to go on above the range. That is so after a failback if the topic has the
 	// same name on both clusters, since the records that came back follow the range.
 	StaysBehind bool `json:"staysBehind,omitempty"`
@@ -103,23 +114,46 @@ func (m *RecordedMoves) LeftOn(alias string, tp kafka.TopicPartition) (failovers
 }
 
 // LastLeftOn returns the last failover that has left records on a cluster, or nil. m may be nil.
-func (m *RecordedMoves) LastLeftOn(alias string) (last *LeftBehind) {
-	for i := 0; m != nil && i < len(m.LeftBehind); i++ {
-		if m.LeftBehind[i].From == alias {
-			last = &m.LeftBehind[i]
-		}
-	}
-	return last
+func (m *RecordedMoves) LastLeftOn(alias string) *LeftBehind { return m.outagesOf(alias).Last() }
+
+// AwaitingReplayOn applies Outages.AwaitingReplay to the failovers from a cluster. m may be nil.
+func (m *RecordedMoves) AwaitingReplayOn(alias string) *LeftBehind {
+	return m.outagesOf(alias).AwaitingReplay()
 }
 
-// AwaitingReplayOn returns the last failover from a cluster whose records await their replay, or nil. m may be nil.
-func (m *RecordedMoves) AwaitingReplayOn(alias string) (last *LeftBehind) {
+func (m *RecordedMoves) outagesOf(alias string) (all Outages) {
 	for i := 0; m != nil && i < len(m.LeftBehind); i++ {
-		if l := &m.LeftBehind[i]; l.From == alias && l.AwaitsReplay() {
-			last = l
+		all = append(all, &m.LeftBehind[i])
+	}
+	return all.Of(alias)
+}
+
+// Outages has what each loss of a cluster has left behind, oldest first.
+type Outages []*LeftBehind
+
+// Of returns the outages of one cluster.
+func (all Outages) Of(alias string) Outages {
+	return slices.DeleteFunc(slices.Clone(all), func(l *LeftBehind) bool { return l.From != alias })
+}
+
+// Last returns nil if there is none.
+func (all Outages) Last() *LeftBehind { return all.last(func(*LeftBehind) bool { return true }) }
+
+// AwaitingReplay returns the outage about whose replay the operator is asked next, or nil. That is the last without an answer.
+func (all Outages) AwaitingReplay() *LeftBehind { return all.last((*LeftBehind).AwaitsReplay) }
+
+// ToAnswer returns the outage that an answer on the replay is for, or nil. If none awaits one, the last answer is changed.
+func (all Outages) ToAnswer() *LeftBehind {
+	return cmp.Or(all.AwaitingReplay(), all.last((*LeftBehind).OffersReplay))
+}
+
+func (all Outages) last(matches func(*LeftBehind) bool) *LeftBehind {
+	for _, l := range slices.Backward(all) {
+		if matches(l) {
+			return l
 		}
 	}
-	return last
+	return nil
 }
 
 // LeftAt returns the failover that has left the record at an offset of a cluster's partition, or nil. m may be nil.

@@ -73,8 +73,19 @@ func ParseObstacleID(text string) (string, error) {
 			return id, nil
 		}
 	}
+	if near := similarIDs(strings.ToLower(text)); len(near) > 0 {
+		return "", fmt.Errorf("unknown ID; did you mean %s?", strings.Join(near, " or "))
+	}
 	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s",
 		strings.Join(namedObstacles, ", "))
+}
+
+// similarIDs offers both answers on the replay together, since they are opposites and one is easily mistyped as the other.
+func similarIDs(text string) []string {
+	if strings.Contains(text, "replay") {
+		return []string{AcceptReplayed, AcceptNoReplay}
+	}
+	return finding.SimilarNames(namedObstacles, text)
 }
 
 // opposites has the values of --accept with which a later run of a move takes back an earlier one's.

@@ -26,6 +26,7 @@ const (
 	EventFinished  EventKind = "finished"
 	EventRemaining EventKind = "remaining" // changes to MirrorMaker 2 that the move still needs
 	EventGivenUp   EventKind = "given-up"
+	EventAnswered  EventKind = "answered" // the run has only recorded a replay, or that it is declined
 )
 
 // Event reports the progress of a move. Its pointers are valid only during the call of Run.Report.
@@ -40,6 +41,8 @@ type Event struct {
 	Incident  *history.Incident `json:"incident,omitempty"`
 	Tasks     []Task            `json:"tasks,omitempty"`
 	Wave      *history.Wave     `json:"-"`
+
+	Replay *history.AnsweredReplay `json:"replay,omitempty"` // of EventAnswered
 
 	// IsOfEarlierRun comes with EventWritten if a drill is continued. This run has neither written nor verified the offsets.
 	IsOfEarlierRun bool `json:"ofEarlierRun,omitempty"`

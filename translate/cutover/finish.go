@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -164,7 +163,7 @@ func (r *runner) reportRemaining(ctx context.Context) {
 		Clusters:   map[string]history.ClusterState{r.fromInfo.Alias: {IsRead: !r.isSourceLost()}},
 		Flows:      r.readFlows(ctx),
 		IsTwoWay:   r.move.IsTwoWay,
-		LeftBehind: []*snapshot.LeftBehind{r.history.LeftBehind(r.toInfo.Alias)},
+		LeftBehind: r.history.LeftBehind(),
 	}
 	if remaining := r.history.TasksAfterMove(r.direction(), state); len(remaining) > 0 {
 		tasks := r.withInstructions(remaining, state.Flows)

@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -21,7 +22,7 @@ type Replay struct {
 }
 
 func (r *route) replayOf(left *snapshot.LeftBehind, flows history.FlowsBySource) *Replay {
-	wave := &history.Wave{Name: left.Wave, Flow: r.waveNamed(left.Wave).Flow}
+	wave := &history.Wave{Name: left.Wave, Flow: mm2.FlowID{Source: left.From, Target: left.To}.String()}
 	replay := &Replay{
 		LeftBehind:      left,
 		CompactedTopics: compactedAmong(left, flows),

@@ -103,14 +103,12 @@ func (r *route) listGroups(ctx context.Context, errs readErrors) (ids []string) 
 // end offsets that it needs in addition.
 func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) history.PairState {
 	state := history.PairState{
-		Clusters: map[string]history.ClusterState{},
-		Flows:    r.pair.flows,
-		Groups:   s.Groups,
-		IsTwoWay: r.pair.isTwoWay,
-		HasLoop:  s.HasLoop(),
-	}
-	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
-		state.LeftBehind = append(state.LeftBehind, r.history.LeftBehindToReport(alias)...)
+		Clusters:   map[string]history.ClusterState{},
+		Flows:      r.pair.flows,
+		Groups:     s.Groups,
+		IsTwoWay:   r.pair.isTwoWay,
+		HasLoop:    s.HasLoop(),
+		LeftBehind: r.history.LeftBehind(),
 	}
 	for alias, here := range seen {
 		state.Clusters[alias] = history.ClusterState{

@@ -43,6 +43,8 @@ type Step struct {
 	Command string            `json:"command,omitempty"`
 	Fix     finding.Fix       `json:"fix,omitzero"`
 	FixScript
+	// ExportFaults says why the files of an earlier export do not count.
+	ExportFaults []snapshot.ExportFault `json:"exportFaults,omitempty"`
 
 	// LostRecords says what the fix does with the records that the failover has left behind. CompactedTopics are those
 	// in which an old value would then follow the newer ones of its key.
@@ -80,6 +82,9 @@ func (s *Status) addWayBack(ctx context.Context, r *route, state history.PairSta
 		out := r.stepWithInstructions(ctx, step, state)
 		if step.Kind == history.StepMoveBack && step.State == history.StepToDo {
 			out.CompactedTopics = readLateAfterFailback(way.LeftBehind, state.Flows)
+		}
+		if step.Kind == history.StepSaveLost && way.LeftBehind != nil {
+			out.ExportFaults = way.LeftBehind.ExportFaults
 		}
 		s.WayBack.Steps = append(s.WayBack.Steps, out)
 		for i, t := range s.Tasks {

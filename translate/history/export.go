@@ -2,8 +2,6 @@ package history
 
 import (
 	"cmp"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -31,13 +29,6 @@ type ExportedPartition struct {
 	Left       loss.LeftRange `json:"left,omitzero"`
 }
 
-// Replay records what the operator has said about producing the exported records again.
-type Replay struct {
-	Answer   snapshot.ReplayAnswer `json:"answer"`
-	Operator string                `json:"operator"`
-	Time     time.Time             `json:"time"`
-}
-
 func (t ExportedTopic) records() (sum int64) {
 	for _, p := range t.Partitions {
 		sum += p.Left.Records.Min
@@ -49,13 +40,14 @@ func (t ExportedTopic) records() (sum int64) {
 // behind. Replication may have dropped others long before, and may lag again after the failback.
 func (o *outage) summarize(moved TopicMove, found compare.TopicResult) (partitions []ExportedPartition) {
 	_, returned, hasReturned := o.returnOf(moved.Topic)
+	lacking := rangesByPartition(found)
 	for _, compared := range found.Partitions {
 		p := ExportedPartition{Partition: compared.Partition}
 		targetEnd, hasOthers := endOf(moved.TargetEnds, p.Partition), false
-		for _, r := range found.ExportedRanges() {
+		for _, r := range lacking[p.Partition] {
 			isLaterLag := hasReturned && r.Source.First >= endOf(returned.TargetEnds, p.Partition)
 			switch {
-			case r.Source.Partition != p.Partition, isLaterLag:
+			case isLaterLag:
 			case r.Status == compare.NotYetReplicated, followsTargetEnd(r, targetEnd):
 				p.add(r, targetEnd)
 			default:
@@ -68,6 +60,23 @@ func (o *outage) summarize(moved TopicMove, found compare.TopicResult) (partitio
 		partitions = append(partitions, p)
 	}
 	return partitions
+}
+
+// rangesByPartition returns the ranges that an export has, in the order of the source log.
+func rangesByPartition(t compare.TopicResult) map[int32][]compare.RecordRange {
+	ranges := map[int32][]compare.RecordRange{}
+	for _, r := range t.ExportedRanges() {
+		ranges[r.Source.Partition] = append(ranges[r.Source.Partition], r)
+	}
+	return ranges
+}
+
+// resultOf returns the result of a topic among others.
+func resultOf(topic string, all []compare.TopicResult) (_ compare.TopicResult, found bool) {
+	if i := slices.IndexFunc(all, func(t compare.TopicResult) bool { return t.Topic == topic }); i >= 0 {
+		return all[i], true
+	}
+	return compare.TopicResult{}, false
 }
 
 // followsTargetEnd reports whether missing records belong where the target log ended at the failover. One transaction
@@ -88,39 +97,6 @@ func (p *ExportedPartition) add(r compare.RecordRange, targetEnd int64) {
 	p.Left.Records = p.Left.Records.Plus(loss.Exactly(r.Records))
 }
 
-// exported returns the outage's recorded exports by topic. If there are none, as in the history of an earlier release, it
-// reads the file that status has suggested, if that is in the working directory or with the waves.
-func (o *outage) exported(store Store) map[string]ExportedTopic {
-	byTopic := map[string]ExportedTopic{}
-	for _, e := range o.failovers {
-		for _, t := range e.Exported {
-			byTopic[t.Topic] = t
-		}
-	}
-	if len(byTopic) > 0 {
-		return byTopic
-	}
-
-	name := o.last().Wave.ExportFile(o.last().Move)
-	for _, dir := range append([]string{"."}, store.Dirs()...) {
-		path := filepath.Join(dir, name)
-		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe would block
-			continue
-		}
-		found, err := readFile(path, compare.ReadExport)
-		if err != nil { // the file is only one of the sources of what is known
-			continue
-		}
-		for _, moved := range o.topics() {
-			if i := slices.IndexFunc(found.Topics, func(t compare.TopicResult) bool { return t.Topic == moved.Topic }); i >= 0 {
-				byTopic[moved.Topic] = ExportedTopic{Topic: moved.Topic, File: name, Partitions: o.summarize(moved, found.Topics[i])}
-			}
-		}
-		break
-	}
-	return byTopic
-}
-
 // ComparedFlow identifies the clusters of a comparison.
 type ComparedFlow struct {
 	mm2.FlowID
@@ -139,7 +115,7 @@ func (s Store) outagesOf(f ComparedFlow) (_ *History, _ []*outage, err error) {
 func (s Store) LeftBehindOn(f ComparedFlow) (all []*snapshot.LeftBehind, _ error) {
 	h, outages, err := s.outagesOf(f)
 	for _, o := range outages {
-		if left := h.leftBehindBy(o); left != nil {
+		if left := ifKnown(h.leftBehindBy(o)); left != nil {
 			all = append(all, left)
 		}
 	}
@@ -175,55 +151,26 @@ func (s Store) RecordExport(f ComparedFlow, x SavedExport) error {
 		return err
 	}
 	o := outages[len(outages)-1]
+	file := s.exportPathToRecord(x.File)
 	return s.updateMove(o.last(), func(m *Move) {
-		m.forgetFile(x.File)
 		for _, moved := range o.topics() {
-			if i := slices.IndexFunc(x.Topics, func(t compare.TopicResult) bool { return t.Topic == moved.Topic }); i >= 0 {
-				m.addExport(ExportedTopic{Topic: moved.Topic, File: x.File, Time: x.Time.UTC(), Partitions: o.summarize(moved, x.Topics[i])})
+			if result, found := resultOf(moved.Topic, x.Topics); found {
+				m.addExport(ExportedTopic{Topic: moved.Topic, File: file, Time: x.Time.UTC(), Partitions: o.summarize(moved, result)})
 			}
 		}
 	})
 }
 
-// forgetFile is for a file that has been replaced. What it had is still known to be left behind, but is no longer saved.
-func (m *Move) forgetFile(file string) {
-	for i := range m.Exported {
-		if filepath.Clean(m.Exported[i].File) == filepath.Clean(file) {
-			m.Exported[i].File = ""
-		}
-	}
-}
-
-// addExport keeps an earlier export that has found more. Records that were replicated or deleted since were still left behind.
+// addExport keeps an earlier export that has found more, before the new one. Records that were replicated, superseded or
+// deleted since were still left behind.
 func (m *Move) addExport(t ExportedTopic) {
-	i, isKnown := slices.BinarySearchFunc(m.Exported, t.Topic, func(e ExportedTopic, name string) int { return cmp.Compare(e.Topic, name) })
-	switch {
-	case !isKnown:
-		m.Exported = slices.Insert(m.Exported, i, t)
-	case t.records() >= m.Exported[i].records():
-		m.Exported[i] = t
+	isOfTopic := func(e ExportedTopic) bool { return e.Topic == t.Topic }
+	kept := []ExportedTopic{t}
+	if i := slices.IndexFunc(m.Exported, isOfTopic); i >= 0 && m.Exported[i].records() > t.records() {
+		kept = []ExportedTopic{m.Exported[i], t}
 	}
-}
-
-// RecordReplay records the operator's answer with the last failover of a wave whose records a failback has passed, and returns
-// what is then known of those records.
-func (s Store) RecordReplay(w *Wave, waves []*Wave, replay Replay) (*snapshot.LeftBehind, error) {
-	h := New(s, waves, mm2.ParseFlowID(w.Flow))
-	// The last failover that awaits an answer gets it. If none does, the last answer is changed.
-	var answered *outage
-	var left *snapshot.LeftBehind
-	for _, o := range h.outages() {
-		isOfWave := slices.ContainsFunc(slices.Concat(o.failovers, o.failbacks), func(e Entry) bool { return e.Wave == w })
-		if own := h.leftBehindBy(o); isOfWave && own.OffersReplay() && (own.AwaitsReplay() || !left.AwaitsReplay()) {
-			answered, left = o, own
-		}
-	}
-	if answered != nil {
-		left.Replay = replay.Answer
-		return left, s.updateMove(answered.last(), func(m *Move) { m.Replay = &replay })
-	}
-	return nil, problem.Errorf(problem.WriteRefused, "no group of wave %s has passed records that a failover left behind, so "+
-		"there is no replay to record; mm2doctor cutover status shows what is left to do", w.Name)
+	m.Exported = append(slices.DeleteFunc(m.Exported, isOfTopic), kept...)
+	slices.SortStableFunc(m.Exported, func(a, b ExportedTopic) int { return cmp.Compare(a.Topic, b.Topic) })
 }
 
 // updateMove changes a stored move while it holds the lock of its wave.

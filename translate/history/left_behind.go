@@ -19,31 +19,20 @@ import (
 // The records that a failover has left behind are known from two sources: their export, and the plans of the failback,
 // which compare both logs. This file combines them into the one value that all commands read.
 
-// LeftBehind returns what is known of the records that the last failover from a cluster has left there, or nil. It reads
-// plans, and may read an export.
-func (h *History) LeftBehind(alias string) *snapshot.LeftBehind {
-	if o := h.lastOutageOf(alias); o != nil {
-		return h.leftBehindBy(o)
+// LeftBehind returns an entry for each outage, also if nothing is known of its records. It reads plans, and may read exports.
+func (h *History) LeftBehind() (all snapshot.Outages) {
+	for _, o := range h.outages() {
+		all = append(all, h.leftBehindBy(o))
 	}
-	return nil
+	return all
 }
 
-// LeftBehindToReport returns the result of LeftBehind. Before it comes the last of the earlier failovers whose records
-// await their replay, unless those of the last failover do. RecordReplay takes them in that order.
-func (h *History) LeftBehindToReport(alias string) []*snapshot.LeftBehind {
-	last := h.LeftBehind(alias)
-	if last.AwaitsReplay() {
-		return []*snapshot.LeftBehind{last}
+// ifKnown returns nil unless there is something to say about the records of an outage. left may be nil.
+func ifKnown(left *snapshot.LeftBehind) *snapshot.LeftBehind {
+	if left == nil || len(left.Ranges)+len(left.Passed)+len(left.ExportFaults) == 0 && !left.IsCounted {
+		return nil
 	}
-	for _, o := range slices.Backward(h.outages()) {
-		if o.last().From.Alias != alias {
-			continue
-		}
-		if earlier := h.leftBehindBy(o); earlier.AwaitsReplay() {
-			return []*snapshot.LeftBehind{earlier, last}
-		}
-	}
-	return []*snapshot.LeftBehind{last}
+	return left
 }
 
 // LeftBehindByMove has what is known for failovers, and for the failbacks that have followed them. Its key is the time of the
@@ -64,7 +53,7 @@ func (s Store) LeftBehindByMove(waves []*Wave) LeftBehindByMove {
 		h := New(s, waves, mm2.ParseFlowID(w.Flow))
 		listed = append(listed, h.Waves...)
 		for _, o := range h.outages() {
-			left := h.leftBehindBy(o)
+			left := ifKnown(h.leftBehindBy(o))
 			for _, e := range slices.Concat(o.failovers, o.failbacks) {
 				byMove[e.Times.Written.UnixNano()] = left
 			}
@@ -86,9 +75,6 @@ func (h *History) leftBehindAlong(f *flow.Flow, cache leftBehindCache) (all []sn
 			known = h.leftBehindBy(o)
 			cache[o.last().Move] = known
 		}
-		if known == nil {
-			continue
-		}
 		wasRecreated := func(r snapshot.LeftRange) bool {
 			return planner.IDsDiffer(r.TopicID, clusters[known.From].TopicID(r.Topic)) ||
 				planner.IDsDiffer(r.TargetTopicID, clusters[known.To].TopicID(r.Topic))
@@ -108,7 +94,6 @@ func (h *History) leftBehindAlong(f *flow.Flow, cache leftBehindCache) (all []sn
 	return all
 }
 
-// leftBehindBy returns nil if nothing is known.
 func (h *History) leftBehindBy(o *outage) *snapshot.LeftBehind {
 	first := o.failovers[0]
 	left := &snapshot.LeftBehind{
@@ -123,26 +108,27 @@ func (h *History) leftBehindBy(o *outage) *snapshot.LeftBehind {
 		}
 	}
 
-	exported, found := o.exported(h.store), h.findingsOfFailbacks(o)
-	left.Passed, left.IsCounted = found.passed(), len(exported) > 0
+	exported, faults := h.store.exportsOf(o)
+	found := h.findingsOfFailbacks(o)
+	left.Passed, left.IsCounted, left.ExportFaults = found.passed(), len(exported) > 0, faults
 	for _, moved := range o.topics() {
 		export, isExported := exported[moved.Topic]
-		ranges := rangesOf(moved, export, found.ranges[moved.Topic])
+		ranges := rangesOf(moved, export.ExportedTopic, found.ranges[moved.Topic])
 		failback, _, hasReturned := o.returnOf(moved.Topic)
 		for _, r := range ranges {
 			r.StaysBehind = hasReturned && failback.UsesReturnFlow && moved.Topic == moved.TargetTopic
 			r.TopicID, r.TargetTopicID = found.ids[moved.Topic][0], found.ids[moved.Topic][1]
+			if isLost := !export.isIntact && left.Replay != snapshot.Replayed; isLost { // replayed records need no file
+				r.IsSaved, r.WasSaved = false, r.IsSaved
+			}
 			left.Ranges = append(left.Ranges, r)
 		}
-		if export.records() > 0 && export.File != "" {
-			left.Files = append(left.Files, export.File)
+		if export.savedIn != "" {
+			left.Files = append(left.Files, export.savedIn)
 		}
-		left.IsCounted = left.IsCounted && isExported && isConclusive(moved, export)
+		left.IsCounted = left.IsCounted && isExported && isConclusive(moved, export.ExportedTopic)
 	}
 	left.Files = sorted.Set(left.Files)
-	if len(left.Ranges)+len(left.Passed) == 0 && !left.IsCounted {
-		return nil
-	}
 	return left
 }
 
@@ -168,7 +154,7 @@ func rangesOf(moved TopicMove, export ExportedTopic, found map[int32]loss.LeftRa
 		switch {
 		case isFound && (hasLaterRecords || p.ComparedTo == 0 && p.Left.Records.Min == 0):
 		case p.Left.Records.Min > 0:
-			byPartition[p.Partition] = snapshot.LeftRange{LeftRange: p.Left, IsSaved: export.File != ""}
+			byPartition[p.Partition] = snapshot.LeftRange{LeftRange: p.Left, IsSaved: true}
 		default: // as in a compacted topic, if the target has newer values of all their keys
 			delete(byPartition, p.Partition)
 		}
@@ -198,7 +184,7 @@ func (h *History) findingsOfFailbacks(o *outage) failbackFindings {
 	for _, e := range o.failbacks {
 		stored, undone := h.PlanOf(e), e.NamesIn(RolledBackOffsets)
 		if stored.Err != nil {
-			found.addTotals(e.Move)
+			found.addTotals(e.Move, undone)
 			continue
 		}
 		for g, row := range stored.Rows() {
@@ -248,13 +234,18 @@ func (f failbackFindings) add(group string, tp kafka.TopicPartition, left *plan.
 	}
 }
 
-// addTotals allows for any group of a failback to have passed all the records that the move has skipped.
-func (f failbackFindings) addTotals(m *Move) {
-	if m.Offsets == nil || m.Offsets.MaxSkipped == 0 {
-		return
-	}
+// addTotals takes the records that each group of a failback has skipped. With an unverified offset, as --allow-skip sets it,
+// they may be others than those that were left behind.
+func (f failbackFindings) addTotals(m *Move, undone []string) {
 	for _, g := range m.Groups {
-		f.skipped[g.ID] = map[kafka.TopicPartition]loss.Count{{}: {Max: m.Offsets.MaxSkipped}}
+		if g.Offsets == nil || sorted.Contains(undone, g.ID) {
+			continue
+		}
+		skipped := loss.Count{Min: g.Offsets.Skipped, Max: g.Offsets.MaxSkipped}
+		if g.Offsets.Evidence.Unverified > 0 {
+			skipped.Min = 0
+		}
+		f.skipped[g.ID] = map[kafka.TopicPartition]loss.Count{{}: skipped}
 	}
 }
 
@@ -270,29 +261,6 @@ func (f failbackFindings) passed() (groups []snapshot.PassedRecords) {
 	}
 	slices.SortFunc(groups, func(a, b snapshot.PassedRecords) int { return cmp.Compare(a.Group, b.Group) })
 	return groups
-}
-
-// replayTasks returns a task for each failover in pair.LeftBehind whose records groups have passed, until the operator has
-// replayed them or has declined that.
-func replayTasks(pair PairState) (tasks []Task) {
-	for _, left := range pair.LeftBehind {
-		if left.AwaitsReplay() {
-			tasks = append(tasks, replayTask(left))
-		}
-	}
-	return tasks
-}
-
-func replayTask(left *snapshot.LeftBehind) Task {
-	t := Task{Kind: TaskReplayLost, From: left.From, To: left.To, Wave: left.Wave, LeftBehind: left}
-	for _, g := range left.Passed {
-		t.Groups = append(t.Groups, g.Group)
-	}
-	for _, r := range left.Ranges {
-		t.Topics = append(t.Topics, r.Topic)
-	}
-	t.Topics = sorted.Set(t.Topics)
-	return t
 }
 
 // ExportFileOf returns where to save the records that the last failover from a cluster has left there. There must be one.

@@ -35,7 +35,7 @@ func earlierRelease(t *testing.T) *History {
 func TestEarlierHistoriesGiveWhatTheirFilesAllow(t *testing.T) {
 	h := earlierRelease(t)
 	describe := func() string {
-		left := h.LeftBehind("a")
+		left := h.LeftBehind().Last()
 		r := left.Ranges[0]
 		return fmt.Sprint(r.Source, r.Records, r.IsLocated, r.StaysBehind, left.IsSaved(), left.IsCounted, left.Passed, left.Files)
 	}
@@ -59,7 +59,7 @@ func TestEarlierHistoriesGiveWhatTheirFilesAllow(t *testing.T) {
 func TestAnotherProducersRecordsAreNotLeftBehind(t *testing.T) {
 	h := earlierRelease(t)
 	h.PlanOf(h.Written[1]).NamesLeftBehind = true
-	if left := h.LeftBehind("a"); left != nil {
+	if left := ifKnown(h.LeftBehind().Last()); left != nil {
 		t.Errorf("%+v", left)
 	}
 }
@@ -80,7 +80,7 @@ func TestSecondFailoverKeepsThePendingReplay(t *testing.T) {
 	h := earlierRelease(t)
 	second := *h.Written[0].Move
 	h = again(h, &second)
-	tasks := replayTasks(PairState{LeftBehind: h.LeftBehindToReport("a")})
+	tasks := replayTasks(PairState{LeftBehind: h.LeftBehind()}, "a")
 	if len(tasks) != 1 || fmt.Sprint(tasks[0].LeftBehind.Passed) != "[{slow {13 13}}]" {
 		t.Errorf("%+v", tasks)
 	}
@@ -111,12 +111,16 @@ func TestLateFailbackBelongsToItsOutage(t *testing.T) {
 	}
 }
 
-func TestLostPlanKeepsThePassedRecords(t *testing.T) {
+func TestLostPlanKeepsThePassedRecordsOfEachGroup(t *testing.T) {
 	h := earlierRelease(t)
 	failback := h.Written[1].Move
-	failback.Offsets = &Offsets{Skipped: 13, MaxSkipped: 13}
+	failback.Groups = []GroupMove{
+		{ID: "fast", Offsets: &Offsets{}},
+		{ID: "slow", Offsets: &Offsets{Skipped: 13, MaxSkipped: 13}},
+		{ID: "web", Offsets: &Offsets{Skipped: 4, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Unverified: 1}}},
+	}
 	h.plans[failback] = &StoredPlan{Err: os.ErrNotExist}
-	if got := fmt.Sprint(h.LeftBehind("a").Passed); got != "[{slow {0 13}}]" {
+	if got := fmt.Sprint(h.LeftBehind().Last().Passed); got != "[{slow {13 13}} {web {0 4}}]" {
 		t.Error(got)
 	}
 }
@@ -129,16 +133,5 @@ func TestRecordsWrittenAfterTheExportAreNotSaved(t *testing.T) {
 		if got := rangesOf(TopicMove{}, export, map[int32]loss.LeftRange{0: found}); got[0].IsSaved != isSaved {
 			t.Errorf("at least %d: %+v", least, got)
 		}
-	}
-}
-
-func TestReplacedExportIsNoLongerSaved(t *testing.T) {
-	h := earlierRelease(t)
-	saved := loss.LeftRange{Source: proof.Range{Start: 966, End: 983}, Records: loss.Exactly(17), IsLocated: true}
-	failover := h.Written[0].Move
-	failover.addExport(ExportedTopic{Topic: "orders", File: "lost.jsonl", Partitions: []ExportedPartition{{ComparedTo: 983, Left: saved}}})
-	failover.forgetFile("./lost.jsonl")
-	if left := h.LeftBehind("a"); left.IsSaved() || len(left.Files) > 0 || left.Records() != loss.Exactly(17) {
-		t.Errorf("%+v", left)
 	}
 }

@@ -52,12 +52,8 @@ func (h *History) lastOutageOf(alias string) *outage {
 	return nil
 }
 
-// lastOutageBegin returns the time of the first failover of a cluster's last outage in Unix ms, or 0.
-func (h *History) lastOutageBegin(alias string) int64 {
-	if o := h.lastOutageOf(alias); o != nil {
-		return o.failovers[0].Times.Written.UnixMilli()
-	}
-	return 0
+func (o *outage) isOfWave(w *Wave) bool {
+	return slices.ContainsFunc(slices.Concat(o.failovers, o.failbacks), func(e Entry) bool { return e.Wave == w })
 }
 
 // last returns the failover with which the export and the replay are recorded.

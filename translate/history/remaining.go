@@ -13,8 +13,8 @@ type PairState struct {
 	Flows    FlowsBySource
 	// Groups are the recorded states of the groups, corrected by what the clusters show.
 	Groups []GroupStatus
-	// LeftBehind has the results of History.LeftBehindToReport for both clusters. Each may be nil.
-	LeftBehind []*snapshot.LeftBehind
+	// LeftBehind is the result of History.LeftBehind.
+	LeftBehind snapshot.Outages
 
 	IsTwoWay bool // each cluster is the standby of the other
 	HasLoop  bool // records are replicated in a loop, or would be if a flow were resumed
@@ -49,7 +49,7 @@ func (h *History) RemainingTasks(pair PairState) []Task {
 		h.idleGroupTasks(pair),
 		h.flowTasks(pair),
 		h.producerTasks(pair),
-		replayTasks(pair),
+		replayTasks(pair, h.Home.Source, h.Home.Target),
 	)
 	if pair.HasLoop {
 		tasks = slices.DeleteFunc(tasks, Task.isUnsafeInLoop)
@@ -84,5 +84,5 @@ func (h *History) TopicsToMeasure(pair PairState) map[string][]string {
 func (h *History) TasksAfterMove(direction mm2.FlowID, pair PairState) []Task {
 	m := h.newMigration(direction, pair)
 	m.moved = h.GroupsOn(direction.Target)
-	return slices.Concat(m.protectingTasks(), m.inclusionTasks(), replayTasks(pair))
+	return slices.Concat(m.protectingTasks(), m.inclusionTasks(), replayTasks(pair, direction.Target))
 }

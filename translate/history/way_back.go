@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -58,7 +59,7 @@ const (
 
 // LocalFiles is what the operator's files show of the way back.
 type LocalFiles struct {
-	HasExport bool // the file that LastExport names exists
+	HasExport bool // the file that LastExport names exists, whatever it holds
 	// HasStateFile is set if a state file is configured. StateConfirmed is then when it last had the current offsets of
 	// all groups, or zero if it lacks some.
 	HasStateFile   bool
@@ -84,11 +85,7 @@ func (h *History) WayBack(pair PairState, tasks []Task, files LocalFiles) *WayBa
 
 	c := cycle{history: h, failover: failover, tasks: tasks, forward: pair.Flows[home], back: pair.Flows[standby]}
 	c.away = h.GroupsOn(standby)
-	for _, left := range pair.LeftBehind {
-		if left != nil && left.From == home && left.FailedOver >= h.lastOutageBegin(home) {
-			c.left = left
-		}
-	}
+	c.left = ifKnown(pair.LeftBehind.Of(home).Last())
 	replicate, restore := c.replicateBack(), c.restoreFlow()
 	way := &WayBack{
 		LeftBehind: c.left,
@@ -97,8 +94,8 @@ func (h *History) WayBack(pair PairState, tasks []Task, files LocalFiles) *WayBa
 		FailedOver: failover.Times.Written,
 		Steps:      []Step{c.saveLost(files, replicate), replicate, c.moveBack(), restore, c.keepState(files, restore)},
 	}
-	if c.left.OffersReplay() {
-		way.Steps = append(way.Steps, c.replayLost())
+	if replay, isOffered := c.replayLost(); isOffered {
+		way.Steps = append(way.Steps, replay)
 	}
 	return way
 }
@@ -165,10 +162,13 @@ func (c cycle) saveLost(files LocalFiles, replicate Step) Step {
 
 	// A comparison no longer finds the records once the flow has delivered them.
 	deliversRecords := RenamesTopics(c.failover.Topics) && activity.RunsSourceTasks(c.forward) == tristate.Yes
+	left := cmp.Or(c.left, &snapshot.LeftBehind{})
+	mustBeRepeated := len(left.ExportFaults) > 0 && left.Replay != snapshot.Replayed
+	wasExported := (files.HasExport || left.IsCounted) && !mustBeRepeated
 	switch {
-	case files.HasExport, c.left != nil && c.left.IsCounted && c.left.IsSaved():
+	case wasExported && left.IsSaved():
 		s.State = StepDone
-	case c.hasReturned(), replicate.State == StepDone && deliversRecords:
+	case wasExported, c.hasReturned(), replicate.State == StepDone && deliversRecords:
 		s.State = StepPassed
 	}
 	return s
@@ -263,11 +263,19 @@ func (c cycle) keepState(files LocalFiles, restore Step) Step {
 	return s
 }
 
-func (c cycle) replayLost() Step {
-	states := map[snapshot.ReplayAnswer]StepState{"": StepToDo, snapshot.Replayed: StepDone, snapshot.ReplayDeclined: StepDeclined}
-	isOfEarlierFailover := func(t Task) bool { return t.LeftBehind != c.left }
-	tasks := slices.DeleteFunc(c.tasksFrom(c.home(), TaskReplayLost), isOfEarlierFailover)
-	return Step{Kind: StepReplayLost, State: states[c.left.Replay], Tasks: tasks}
+// replayLost is also offered for the records of an earlier failover, which can be replayed once the groups are home.
+func (c cycle) replayLost() (_ Step, isOffered bool) {
+	s := Step{Kind: StepReplayLost, State: StepToDo, Tasks: c.tasksFrom(c.home(), TaskReplayLost)}
+	switch {
+	case len(s.Tasks) > 0:
+	case !c.left.OffersReplay():
+		return s, false
+	case c.left.Replay == snapshot.Replayed:
+		s.State = StepDone
+	case c.left.Replay == snapshot.ReplayDeclined:
+		s.State = StepDeclined
+	}
+	return s, true
 }
 
 // returns lists the moves that have led home since the failover.

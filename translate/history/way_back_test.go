@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 func TestWayBackIsTickedOffOnEvidence(t *testing.T) {
@@ -54,6 +55,17 @@ func TestWayBackIsTickedOffOnEvidence(t *testing.T) {
 		if !slices.Equal(got, words(c.want)) {
 			t.Errorf("%s: got %v, want [%s]", name, got, c.want)
 		}
+	}
+}
+
+func TestReplayOfAnEarlierFailoverIsTheLastStep(t *testing.T) {
+	s := scenarioWith(t, []change{failover, stopped})
+	earlier := &snapshot.LeftBehind{From: "a", Ranges: make([]snapshot.LeftRange, 1), Passed: []snapshot.PassedRecords{{Group: "billing"}}}
+	s.pair.LeftBehind = snapshot.Outages{earlier, {From: "a"}}
+	way := New(Store{}, s.waves, mm2.ParseFlowID("a->b")).WayBack(s.pair, s.remainingTasks(), LocalFiles{})
+	last := way.Steps[len(way.Steps)-1]
+	if way.LeftBehind != nil || last.Kind != StepReplayLost || last.State != StepToDo || last.Tasks[0].LeftBehind != earlier {
+		t.Errorf("%+v", way)
 	}
 }
 

@@ -79,7 +79,7 @@ func (d *Draft) lastSavedRange(x *rowDraft) *snapshot.LeftRange {
 	if len(failovers) == 0 {
 		return nil
 	}
-	if last := failovers[len(failovers)-1].RangeIn(x.To.TopicPartition); last.IsSaved && !last.StaysBehind {
+	if last := failovers[len(failovers)-1].RangeIn(x.To.TopicPartition); (last.IsSaved || last.WasSaved) && !last.StaysBehind {
 		return last
 	}
 	return nil

@@ -70,6 +70,19 @@ func (s *State) Lags() map[kafka.TopicPartition]Lag {
 	if s == nil {
 		return nil
 	}
+	highest := s.ReplicatedTo()
+	out := map[kafka.TopicPartition]Lag{}
+	for _, end := range s.LogEnds {
+		tp := kafka.TopicPartition{Topic: end.Topic, Partition: end.Partition}
+		if a, ok := highest[tp]; ok {
+			out[tp] = Lag{Offsets: a.OffsetsBehind(end.Source, end.Target), MeasuredAt: end.Time}
+		}
+	}
+	return out
+}
+
+// ReplicatedTo returns, by source partition, the highest pair of offsets that replication is known to have reached.
+func (s *State) ReplicatedTo() map[kafka.TopicPartition]lag.Anchor {
 	highest := map[kafka.TopicPartition]lag.Anchor{}
 	offer := func(topic string, partition int32, a lag.Anchor) {
 		tp := kafka.TopicPartition{Topic: topic, Partition: partition}
@@ -88,12 +101,5 @@ func (s *State) Lags() map[kafka.TopicPartition]Lag {
 			offer(p.Topic, p.Partition, lag.Anchor{Source: last.Upstream, Target: last.Downstream})
 		}
 	}
-	out := map[kafka.TopicPartition]Lag{}
-	for _, end := range s.LogEnds {
-		tp := kafka.TopicPartition{Topic: end.Topic, Partition: end.Partition}
-		if a, ok := highest[tp]; ok {
-			out[tp] = Lag{Offsets: a.OffsetsBehind(end.Source, end.Target), MeasuredAt: end.Time}
-		}
-	}
-	return out
+	return highest
 }

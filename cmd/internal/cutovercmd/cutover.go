@@ -111,17 +111,27 @@ func (o *cutoverOptions) addQuietFlag(c *cobra.Command) {
 	c.Flags().BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress")
 }
 
+// acceptedIDs returns the IDs of --accept, each once.
+func (o *cutoverOptions) acceptedIDs() (ids []string, _ error) {
+	for _, text := range o.Accept {
+		id, err := cutover.ParseObstacleID(text)
+		if err != nil {
+			return nil, problem.Usagef("--accept %s: %v", text, err)
+		}
+		if !slices.Contains(ids, id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids, nil
+}
+
 // request converts the flags to a cutover.Request and opens its session, which the caller must close.
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
 	q = cutover.Request{Store: o.History.Store, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
 		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine, DiagnoseCommand: o.diagnoseCommandLine,
 		Selection: history.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
-	for _, text := range o.Accept {
-		id, err := cutover.ParseObstacleID(text)
-		if err != nil {
-			return q, problem.Usagef("--accept %s: %v", text, err)
-		}
-		q.Accept = append(q.Accept, id)
+	if q.Accept, err = o.acceptedIDs(); err != nil {
+		return q, err
 	}
 	if err := plan.CheckAccepted(q.Accept); err != nil {
 		return q, problem.Usagef("%v", err)

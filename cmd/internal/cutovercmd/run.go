@@ -100,7 +100,10 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 }
 
 func (o *cutoverRunOptions) checkFlags(name string) error {
+	accepted, err := o.acceptedIDs()
 	switch {
+	case err != nil:
+		return err
 	case len(o.Output) > 1 || len(o.Output) == 1 && o.Output[0] != "text" && o.Output[0] != "json":
 		return problem.Usagef("-o: must be text or json, without a file; cutover report writes files")
 	case o.ConsumersOnly && o.SourceLost:
@@ -111,11 +114,11 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 		return problem.Usagef("--accept: a move was either real or a drill; omit real-move or was-drill")
 	case o.accepts(cutover.AcceptReplayed) && o.accepts(cutover.AcceptNoReplay):
 		return problem.Usagef("--accept: the records were either replayed or not; omit replayed or no-replay")
-	case o.replayAnswer() != "" && (o.Reverse || o.SourceLost || o.Drill || o.DryRun || len(o.Accept) > 1):
+	case o.replayAnswer() != "" && (o.Reverse || o.SourceLost || o.Drill || o.DryRun || len(accepted) > 1):
 		return problem.Usagef("--accept %s only records an answer, and moves nothing; omit --reverse, --source-lost, --drill, "+
-			"--dry-run and any other --accept", strings.Join(o.Accept, ","))
-	case o.replayAnswer() != "" && len(o.Groups)+len(o.Topics) > 0:
-		return problem.Usagef("--accept %s answers for all groups and topics of the failover; omit --group and --topic", o.Accept[0])
+			"--dry-run and any other --accept", strings.Join(accepted, ","))
+	case o.replayAnswer() != "" && len(o.Groups)+len(o.ExcludedGroups)+len(o.Topics) > 0:
+		return problem.Usagef("--accept %s answers for all groups and topics of the failover; omit --group, --exclude-group and --topic", accepted[0])
 	case o.onlyConfirmsMove(), o.replayAnswer() != "": // they ask nothing
 		return history.CheckName(name)
 	case o.QuietPeriod <= 0:
@@ -136,7 +139,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 		return err
 	}
 	if o.replayAnswer() != "" {
-		err := o.recordReplay(name, isJSON)
+		err := o.recordReplay(name, events, isJSON)
 		events.Verdict = o.verdict(nil, err)
 		return err
 	}

@@ -27,9 +27,13 @@ func (o Options) listPassed(left *snapshot.LeftBehind) string {
 }
 
 // describeLoss gives the RPO of a failover whose source has returned.
-func describeLoss(left *snapshot.LeftBehind) string {
-	if left.Records().Max == 0 && left.IsCounted {
+func describeLoss(left *snapshot.LeftBehind, m *history.Move) string {
+	switch {
+	case left.Records().Max > 0:
+	case left.IsCounted:
 		return fmt.Sprintf("the export found no record that %q lacked", left.To)
+	default:
+		return describeLastLag(m.LastLag, m.From.Alias) + ". " + finding.DescribeExport(left)
 	}
 	return fmt.Sprintf("%s on %q never reached %q before the failover. %s", countLeftBehind(left), left.From, left.To, finding.DescribeExport(left))
 }
@@ -67,7 +71,7 @@ func writeReplay(out *layout.FieldWriter, label string, replay *cutover.Replay, 
 		"has a script. Groups that have had them get duplicates.", files, replay.From)})
 	if len(replay.CompactedTopics) > 0 {
 		out.Field(layout.Field{Label: "caution", Text: fmt.Sprintf("In a compacted topic (%s), an old value then replaces the newer "+
-			"one of its key. Remove such lines first.", o.names(replay.CompactedTopics))})
+			"one of its key. Leave such lines out.", o.names(replay.CompactedTopics))})
 	}
 	out.Field(layout.Field{Label: "then", Text: "Record the replay:", Command: replay.DoneCommand})
 	out.Field(layout.Field{Label: "or", Text: "Decline it, if nobody needs them:", Command: replay.DeclineCommand})

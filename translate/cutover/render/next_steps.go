@@ -52,7 +52,7 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	if !m.IsFailover() || !m.IsWritten() {
 		return []layout.Field{next, wayBack}
 	}
-	if left := r.LeftBehind.Of(m); left != nil && left.IsCounted {
+	if left := r.LeftBehind.Of(m); left != nil && left.IsCounted && len(left.ExportFaults) == 0 {
 		return []layout.Field{next, wayBack}
 	}
 	export := cutover.ExportFlags(w.ExportFile(m), m.From.Alias, m.To.Alias)

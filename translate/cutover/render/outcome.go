@@ -58,7 +58,7 @@ func allMeasurements(m *history.Move, o Options) (fields []layout.Field) {
 
 func rpoField(m *history.Move, o Options) layout.Field {
 	if left := o.LeftBehind.Of(m); m.IsFailover() && left != nil {
-		return layout.Field{Label: "RPO", Text: describeLoss(left)}
+		return layout.Field{Label: "RPO", Text: describeLoss(left, m)}
 	}
 	if m.IsFailover() {
 		return layout.Field{Label: "RPO", Text: describeLastLag(m.LastLag, m.From.Alias)}

@@ -7,6 +7,7 @@ import (
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -69,7 +70,7 @@ func (w wayBackWriter) goal(kind history.StepKind) string {
 	case history.StepKeepState:
 		return "Keep the state file current."
 	case history.StepReplayLost:
-		return fmt.Sprintf("Replay the records of step 1 to %q, or decline that.", w.Home)
+		return fmt.Sprintf("Replay the records that groups have passed to %q, or decline that.", w.Home)
 	}
 	return fmt.Sprintf("Make %q the standby again.", w.Standby)
 }
@@ -112,7 +113,7 @@ func (w wayBackWriter) writeStep(label string, s *cutover.Step) {
 func (w wayBackWriter) describe(s *cutover.Step) string {
 	switch s.Kind {
 	case history.StepSaveLost:
-		return w.describeExport(s)
+		return describeExportFaults(s) + w.describeExport(s)
 	case history.StepMoveBack:
 		return w.describeMove(s)
 	case history.StepKeepState:
@@ -126,17 +127,29 @@ func (w wayBackWriter) describe(s *cutover.Step) string {
 	return w.describeFlowChange(s)
 }
 
+// describeExportFaults returns sentences that each end with a space.
+func describeExportFaults(s *cutover.Step) (text string) {
+	for _, fault := range s.ExportFaults {
+		text += finding.DescribeExportFault(fault) + ". "
+	}
+	return text
+}
+
 func (w wayBackWriter) describeExport(s *cutover.Step) string {
 	left := w.LeftBehind
 	switch {
 	case s.State == history.StepDone && left != nil && left.IsCounted && len(left.Ranges) == 0:
 		return fmt.Sprintf("The export found no record that %q lacked.", w.Standby)
+	case s.State == history.StepDone && len(s.ExportFaults) > 0:
+		return "Its records were replayed, so it is no longer needed."
 	case s.State == history.StepDone && left != nil && left.IsSaved() && len(left.Files) > 0:
 		return fmt.Sprintf("Exported %s: %s", countLeftBehind(left), strings.Join(left.Files, ", "))
 	case s.State == history.StepDone:
 		return "Exported: " + s.File
 	case s.State == history.StepPassed && left != nil && len(left.Files) > 0:
 		return "Only some of the lost records are known to be saved: " + strings.Join(left.Files, ", ")
+	case s.State == history.StepPassed && left != nil && (left.IsCounted || len(s.ExportFaults) > 0):
+		return "The lost records are not known to be saved."
 	case s.State == history.StepPassed:
 		return "No export of the lost records was found here: " + s.File
 	}
