@@ -52,16 +52,15 @@ func (h *History) lastOutageOf(alias string) *outage {
 	return nil
 }
 
-// lastOutageBegin returns the time of the first failover of a cluster's last outage in Unix ms, or 0.
-func (h *History) lastOutageBegin(alias string) int64 {
-	if o := h.lastOutageOf(alias); o != nil {
-		return o.failovers[0].Times.Written.UnixMilli()
-	}
-	return 0
+func (o *outage) isOfWave(w *Wave) bool {
+	return slices.ContainsFunc(slices.Concat(o.failovers, o.failbacks), func(e Entry) bool { return e.Wave == w })
 }
 
 // last returns the failover with which the export and the replay are recorded.
 func (o *outage) last() Entry { return o.failovers[len(o.failovers)-1] }
+
+// suggestedExport returns the name of the export in printed commands.
+func (o *outage) suggestedExport() string { return o.last().Wave.ExportFile(o.last().Move) }
 
 // topics returns the topics that producers wrote on the lost cluster, each as its first failover has recorded it.
 func (o *outage) topics() (topics []TopicMove) {
