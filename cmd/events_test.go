@@ -17,7 +17,7 @@ func TestEventReferenceMatchesTheCode(t *testing.T) {
 		isInEveryEvent := func(name string) bool { return name == "time" || name == "event" }
 		return slices.DeleteFunc(submatches(`json:"(\w+)`, strings.Join(bodies, "")), isInEveryEvent)
 	}
-	page := readFiles(t, "../docs/events.md")
+	page := readFiles(t, "../docs/reference/events.md")
 	end := readFiles(t, "internal/output/stream.go")
 	watch := readFiles(t, "../diagnose/watch/*.go") + readFiles(t, "internal/watchcmd/*.go")
 	follow := readFiles(t, "../translate/follow/*.go")

@@ -38,7 +38,7 @@ var guides = map[string]guide{
 		before: map[string]func(*reader){"--wait": (*reader).applyFix}},
 	"failover.md": {scenario: "healthy", exitCodes: []int{0},
 		before: map[string]func(*reader){"--source-lost": (*reader).saveState}},
-	"unprepared.md": {scenario: "group-offset-sync-disabled", exitCodes: []int{3, 0},
+	"translate.md": {scenario: "group-offset-sync-disabled", exitCodes: []int{3, 0},
 		before: map[string]func(*reader){"diagnose": (*reader).loseSource}},
 	"ci.md": {exitCodes: []int{0, 1, 1, 0},
 		before: map[string]func(*reader){"cat mm2.properties": (*reader).writeFaultyConfig}},
@@ -51,8 +51,7 @@ func TestGuideScreens(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it starts demo clusters for each guide")
 	}
-	pages, _ := filepath.Glob("../docs/*.md")
-	for _, page := range pages {
+	for _, page := range manualPages() {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

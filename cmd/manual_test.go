@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 )
 
 var (
@@ -32,10 +33,10 @@ var (
 
 // setupCommands are the commands that a page assumes were already run.
 var setupCommands = map[string][]string{
-	"failover.md":  {"mm2doctor translate mm2.properties --state-out positions.json"},
-	"translate.md": {"mm2doctor translate mm2.properties --state-out positions.json", "mm2doctor capture snapshot.json mm2.properties"},
-	"snapshot.md":  {"mm2doctor capture snapshot.json mm2.properties"},
-	"security.md":  {"mkdir secrets"},
+	"failover.md":            {"mm2doctor translate mm2.properties --state-out positions.json"},
+	"translate-reference.md": {"mm2doctor translate mm2.properties --state-out positions.json", "mm2doctor capture snapshot.json mm2.properties"},
+	"inputs.md":              {"mm2doctor capture snapshot.json mm2.properties"},
+	"security.md":            {"mkdir secrets"},
 
 	"active-active.md":     {"mm2doctor translate mm2.properties --state-out state.json"},
 	"cutover-reference.md": {"mm2doctor cutover run first mm2.properties --group billing"},
@@ -46,6 +47,15 @@ var nonZeroExits = map[string]int{
 	"--offline": exit.Incomplete, // the pasted output contains no checkpoints
 }
 
+// manualPages returns the paths of the index and all pages, except those of the codes.
+func manualPages() []string {
+	pages := []string{"../docs/README.md"}
+	for _, page := range manual.GuidePaths() {
+		pages = append(pages, "../docs/"+page)
+	}
+	return pages
+}
+
 // The commands of each page run in order in a shell, against a separate pair of healthy clusters per page.
 func TestManualCommandsRun(t *testing.T) {
 	host.Need(t, host.Shell(), host.Signals())
@@ -53,9 +63,8 @@ func TestManualCommandsRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the scripts run the same commands")
 	}
-	pages, _ := filepath.Glob("../docs/*.md")
 	calls := 0
-	for _, page := range append(pages, "../README.md") {
+	for _, page := range append(manualPages(), "../README.md") {
 		lines := commandLines(t, page)
 		if calls += len(lines); len(lines) == 0 {
 			continue

@@ -3,8 +3,8 @@ package docs
 
 import "embed"
 
-// Pages holds the guides, and under codes/ one page for each finding code. It omits README.md, the index, which
-// would match every search.
+// Pages holds the guides, the reference, the internals, and under codes/ one page for each finding code.
+// It omits README.md, the index, which would match every search.
 //
-//go:embed codes/MM2D-*.md [a-z]*.md
+//go:embed codes/MM2D-*.md [a-z]*.md guides/*.md reference/*.md internals/*.md
 var Pages embed.FS

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# No skip for groups that consume local and remote topics. It prints rows of docs/measurements.md.
+# No skip for groups that consume local and remote topics. It prints rows of docs/internals/measurements.md.
 . .ci/common.sh
 
 jars 4.1.1

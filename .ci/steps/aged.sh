@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# No skip after retention, compaction and crashes of MirrorMaker 2. It prints rows of docs/measurements.md.
+# No skip after retention, compaction and crashes of MirrorMaker 2. It prints rows of docs/internals/measurements.md.
 . .ci/common.sh
 
 jars 4.1.1

@@ -19,7 +19,7 @@ import (
 // TestScripts runs testdata/*.txtar. It adds these commands to those of testscript:
 //
 //	exits CODE ARG...         run mm2doctor; the exit code must be CODE, and standard output empty for 2 and 130;
-//	                          the verdict must be in docs/verdicts.md, and printed commands must parse
+//	                          the verdict must be in docs/reference/verdicts.md, and printed commands must parse
 //	pair SCENARIO [fixed]     start two embedded clusters at $A and $B, and write ./mm2.properties
 //	stop                      stop both clusters
 //	broker NAME tls|sasl      start one embedded broker; $NAME is its address

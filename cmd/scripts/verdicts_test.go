@@ -24,7 +24,7 @@ type verdictRow struct {
 }
 
 var verdictTable = sync.OnceValue(func() (rows []verdictRow) {
-	page, _ := docs.Pages.ReadFile("verdicts.md") // TestVerdictTable fails without it
+	page, _ := docs.Pages.ReadFile("reference/verdicts.md") // TestVerdictTable fails without it
 	command := ""
 	for _, cells := range screens.TableRows(string(page), "command") {
 		command = cmp.Or(cells[0], command)
@@ -58,7 +58,7 @@ func TestVerdictTable(t *testing.T) {
 	}
 }
 
-// checkVerdict compares what a run has printed with docs/verdicts.md. Every run of a script goes through it.
+// checkVerdict compares what a run has printed with docs/reference/verdicts.md. Every run of a script goes through it.
 func checkVerdict(args []string, code int, out string) error {
 	command := commandInTable(args)
 	if code == exit.Usage || command == "records" || slices.Contains(args, "--help-all") {
@@ -84,7 +84,7 @@ func checkVerdict(args []string, code int, out string) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("docs/verdicts.md lacks %s with exit code %d for %s", word+verdict, code, command)
+	return fmt.Errorf("docs/reference/verdicts.md lacks %s with exit code %d for %s", word+verdict, code, command)
 }
 
 // commandTrees saves building all commands for each line of a script. Two tests cannot share a tree, because Find changes it.

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 )
 
-// knownWrong lists, by seed, the wrong results of diagnose in the first 6,000 scenarios. See docs/measurements.md. An empty
+// knownWrong lists, by seed, the wrong results of diagnose in the first 6,000 scenarios. See docs/internals/measurements.md. An empty
 // result was once wrong.
 var knownWrong = map[uint64]string{
 	1087: "audit-0: read again: 1228, and it is {1112 1199}",

@@ -1,4 +1,4 @@
-// Package limit holds the size limits of mm2doctor's inputs, and reads and writes within them. docs/limits.md lists them for users.
+// Package limit holds the size limits of mm2doctor's inputs, and reads and writes within them. docs/reference/limits.md lists them for users.
 package limit
 
 import "fmt"

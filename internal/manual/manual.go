@@ -65,28 +65,6 @@ func FindingCodes() []string {
 	return codes
 }
 
-// Guide returns a guide by file name, such as "ci" or "decision-tree" (or "decision tree"), and whether it exists.
-func Guide(name string) (string, bool) {
-	name = strings.Join(strings.Fields(strings.ToLower(name)), "-")
-	if strings.ContainsAny(name, "/.") {
-		return "", false
-	}
-	if current, ok := guideAliases[name]; ok {
-		name = current
-	}
-	return read(name + ".md")
-}
-
-// guideAliases maps the names of renamed and merged guides to their current names. The old names were released, so they keep working.
-var guideAliases = map[string]string{
-	"accuracy":    "measurements",
-	"advice":      "measurements",
-	"performance": "measurements",
-	"reliability": "measurements",
-	"worlds":      "measurements",
-	"words":       "glossary",
-}
-
 func read(path string) (string, bool) {
 	b, err := docs.Pages.ReadFile(path)
 	return string(b), err == nil
@@ -121,12 +99,4 @@ func FirstParagraph(page string) string {
 func Heading(page string) string {
 	first, _, _ := strings.Cut(page, "\n")
 	return strings.TrimPrefix(first, "# ")
-}
-
-func guideNames() (names []string) {
-	files, _ := fs.Glob(docs.Pages, "*.md") // Glob fails only on a malformed pattern
-	for _, file := range files {
-		names = append(names, strings.TrimSuffix(file, ".md"))
-	}
-	return names
 }

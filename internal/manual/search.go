@@ -56,7 +56,7 @@ func NewIndex(titles map[string]string) *Index {
 			textField:     {page}})
 	}
 	for _, name := range guideNames() {
-		page, _ := read(name + ".md")
+		page, _ := readGuide(name)
 		x.add(name, guideWeight, [fieldCount][]string{titleField: {Heading(page)}, symptomsField: symptoms[name], textField: {page}})
 	}
 	for _, p := range x.pages {

@@ -11,7 +11,7 @@ import (
 
 type RecordStatus string
 
-// The record statuses are documented in docs/compare.md.
+// The record statuses are documented in docs/reference/compare.md.
 const (
 	Same RecordStatus = "same"
 

@@ -20,7 +20,7 @@ func simulateWithBatches(seed uint64) *simulation {
 	w.Others = pick(g, []proof.Writer{proof.Anonymous, proof.Transactional, proof.Idempotent})
 	s := simulate(seed, min(*largest, 6000), w)
 	log := s.source.bounds
-	// Nothing shows a lost tail once retention has deleted the start of the next epoch (docs/proof.md, Limits).
+	// Nothing shows a lost tail once retention has deleted the start of the next epoch (docs/internals/proof.md, Limits).
 	if w.MissesTruncation && s.Truncated && s.epochStarts[0] < log.Start {
 		w.MissesTruncation = false
 		s = simulate(seed, min(*largest, 6000), w)

@@ -97,7 +97,7 @@ func TestNeverSkips(t *testing.T) {
 	}
 }
 
-// knownFaults counts the wrong results in the cases that docs/proof.md lists as limits. The test fails when one changes or is fixed.
+// knownFaults counts the wrong results in the cases that docs/internals/proof.md lists as limits. The test fails when one changes or is fixed.
 var knownFaults = map[uint64]int{
 	// Records repeat and the offset syncs of a restart among them are lost: an offset is reported as exact but causes duplicates.
 	1<<32 + 1602: 3, 1<<32 + 3794: 2,

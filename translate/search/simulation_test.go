@@ -410,7 +410,7 @@ func (s *simulation) expectFaults(t *testing.T, seed uint64, faults []string, wa
 }
 
 // TestSimulation: no proved or bounded offset skips records, an assumed one skips only if its assumption is false, none is wrongly exact,
-// and the duplicate range contains the true count. docs/measurements.md has the known misses.
+// and the duplicate range contains the true count. docs/internals/measurements.md has the known misses.
 func TestSimulation(t *testing.T) {
 	t.Parallel()
 	const unknowable = proof.AssumeOlderRecordsNotNeeded | proof.AssumeDeletedOriginsConsumed

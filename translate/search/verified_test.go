@@ -38,7 +38,7 @@ func (s *simulation) earliestReplay() int64 {
 }
 
 // hasRestartWithoutSync reports whether the first record of some later pass has no offset sync. Ranges cannot know of such a pass without
-// reading, so they may miss its duplicates (docs/proof.md, Limits).
+// reading, so they may miss its duplicates (docs/internals/proof.md, Limits).
 func (s *simulation) hasRestartWithoutSync() bool {
 	for i, c := range s.truth.copies {
 		isSynced := func(x syncstore.Sync) bool { return x.Downstream == c.offset }

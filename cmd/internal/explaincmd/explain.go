@@ -207,8 +207,8 @@ If the source is lost for good:
   mm2doctor cutover run failover mm2.properties --source-lost --state FILE
   mm2doctor translate mm2.properties --source-lost --apply   without a state file
 
-Step by step:     mm2doctor explain failover, or mm2doctor explain unprepared
-Full guide:       mm2doctor explain translate
+Step by step:     mm2doctor explain failover, or mm2doctor explain translate
+All the rules:    mm2doctor explain translate-reference
 
 `
 

@@ -73,7 +73,7 @@ func assertVerdict(t *testing.T, l *Ledger, c Certificate, want string) {
 	}
 }
 
-// The example in docs/proof.md: MirrorMaker 2 restarted at D, and then another producer wrote X.
+// The example in docs/internals/proof.md: MirrorMaker 2 restarted at D, and then another producer wrote X.
 func TestWorkedExample(t *testing.T) {
 	c := checkerFor("A??DEFG", "A??DEDEFXG", OffsetPair{0, 0}, OffsetPair{3, 5})
 	ledger := c.Verify(nil, []Claim{paired(0, 5, 0), paired(5, 9, 3), paired(9, 10, 6)})
