@@ -38,8 +38,8 @@ var guides = map[string]guide{
 		before: map[string]func(*reader){"--wait": (*reader).applyFix}},
 	"failover.md": {scenario: "healthy", exitCodes: []int{0},
 		before: map[string]func(*reader){"--source-lost": (*reader).saveState}},
-	"translate.md": {scenario: "group-offset-sync-disabled", exitCodes: []int{3, 0},
-		before: map[string]func(*reader){"diagnose": (*reader).loseSource}},
+	"translate.md": {scenario: "healthy", exitCodes: []int{0, 0, 0, 0, 3, 0},
+		before: map[string]func(*reader){"--journal": (*reader).stopSourceConsumers, "diagnose": (*reader).loseUnpreparedSource}},
 	"ci.md": {exitCodes: []int{0, 1, 1, 0},
 		before: map[string]func(*reader){"cat mm2.properties": (*reader).writeFaultyConfig}},
 }
@@ -161,7 +161,14 @@ func (r *reader) saveState() {
 // deadAddress stands for a source that is lost.
 var deadAddress = regexp.MustCompile(`127\.0\.0\.1:1\b`)
 
-func (r *reader) loseSource() {
+func (r *reader) stopSourceConsumers() {
+	r.must(r.clusters.StopConsumers(r.t.Context(), demo.SideOf("a"), runningGroup))
+}
+
+// loseUnpreparedSource changes to clusters without group offset sync, which is MirrorMaker 2's default, and makes their source unreachable.
+func (r *reader) loseUnpreparedSource() {
+	r.scenario = "group-offset-sync-disabled"
+	r.startClusters(false)
 	text, err := os.ReadFile(r.clusters.PropertiesPath)
 	r.must(err)
 	lost := strings.ReplaceAll(string(text), strings.Join(r.clusters.SourceAddrs, ","), "127.0.0.1:1")
@@ -172,8 +179,11 @@ func (r *reader) writeFaultyConfig() {
 	r.must(os.CopyFS(r.dir, os.DirFS("testdata/manual/ci")))
 }
 
+// writingCommand matches the commands that ask before they write offsets.
+var writingCommand = regexp.MustCompile(`cutover run |translate rollback | --apply\b`)
+
 func (r *reader) run(command string) (exitCode int, screen string) {
-	needsTerminal := strings.Contains(command, "cutover run ") || strings.HasSuffix(command, "--source-lost --apply")
+	needsTerminal := writingCommand.MatchString(command)
 	if needsTerminal && !strings.Contains(command, "--dry-run") {
 		command += " --quiet-period 1s"
 	}
