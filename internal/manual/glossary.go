@@ -19,11 +19,9 @@ var glossaryAliases = map[string]string{
 	"unreplicated records":     "replication lag",
 	"read again":               "duplicates",
 	"skipped":                  "skipped records",
-	"assumed":                  "evidence level",
-	"assumed safe":             "evidence level",
+	"assumed safe":             "assumed",
 	"complete":                 "comparison",
 	"different":                "comparison",
-	"bounded":                  "evidence level",
 	"unconfirmed":              "unverified",
 	"not verified":             "unverified",
 	"verified":                 "evidence level",
@@ -35,21 +33,31 @@ var glossaryAliases = map[string]string{
 	"foreign":                  "target-only records",
 	"recovery point objective": "RPO",
 	"bundle":                   "snapshot",
-}
-
-// termsOfFlags explains the terms that are the name of a flag and have no entry in the glossary.
-var termsOfFlags = map[string]string{
-	"quiet period": "The time for which mm2doctor watches that nothing moves before it sets offsets; `--quiet-period` " +
-		"changes it. `cutover run` waits until nothing has been produced or committed for that long. `translate` and " +
-		"the rollbacks read the offsets twice, that far apart, to detect consumers that commit without joining the " +
-		"group. An application that pauses for longer is taken as stopped.\n",
+	"inferred":                 "moved",
+	"unreplicated":             "replication lag",
+	"held":                     "hold",
+	"rehearse":                 "rehearsal",
+	"exported":                 "export",
+	"replayed":                 "replay",
+	"rounded":                  "rounding",
+	"rounded down":             "rounding",
+	"rewound":                  "rewind",
+	"roll back":                "rollback",
+	"lost records":             "left behind",
+	"translation":              "translated offset",
+	"slug":                     "finding",
+	"log start":                "log start offset",
+	"log end":                  "log end offset",
+	"budget":                   "read budget",
+	"dedicated":                "dedicated mode",
 }
 
 // GlossaryEntry returns the glossary entry for a term such as "offset sync", or "" if there is none. It accepts
 // aliases, and ignores case, punctuation and a plural "s".
 func GlossaryEntry(term string) string {
-	if term == "obstacles" {
-		return "" // the page that lists them
+	// A glossary entry must not hide the page of the same name, such as the steps of a failover.
+	if _, isPage := readGuide(strings.Join(strings.Fields(strings.ToLower(term)), "-")); isPage || term == "obstacles" {
+		return ""
 	}
 	page, _ := Guide("glossary")
 	return findEntry(page, term)
@@ -57,9 +65,6 @@ func GlossaryEntry(term string) string {
 
 func findEntry(glossary, term string) string {
 	want := glossaryKey(term)
-	if want == "failover" {
-		return "" // `mm2doctor explain failover` must print the failover guide, not a glossary entry
-	}
 	if text := entriesUnder(glossary, want); text != "" {
 		return text
 	}
@@ -68,7 +73,7 @@ func findEntry(glossary, term string) string {
 			return entriesUnder(glossary, glossaryKey(heading))
 		}
 	}
-	return termsOfFlags[want]
+	return ""
 }
 
 // entriesUnder returns every entry with the given key, since a status word and a term may differ only in case.
