@@ -8,6 +8,8 @@ const (
 
 	// Keys that nothing reads.
 	misspeltKey
+	misspeltKeyInEffect
+	misspeltKeyOfOtherConnector
 	misspeltOldName
 	unknownKey
 	keyOfCustomClass

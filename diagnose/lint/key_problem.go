@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -26,6 +27,8 @@ func (p ineffectiveKey) describe() draft {
 		p.severity, p.belongsTo = finding.Warning, ownerOf(p.definition)
 	} else if p.isRepeatedOnOwner() {
 		p.severity, p.belongsTo = finding.Info, 0
+	} else if p.isMisspeltButInEffect() {
+		p.fault, p.severity, p.belongsTo = misspeltKeyInEffect, finding.Warning, 0
 	}
 	wording := keyWordings[p.fault]
 	severity, lack := p.rank()
@@ -36,6 +39,7 @@ func (p ineffectiveKey) describe() draft {
 		cause:       p.fillIn(wording.cause),
 		consequence: cmp.Or(wording.consequence, lack),
 		fixes:       p.fixes(),
+		isIdleKey:   lack == "" && p.isIdle(),
 	}
 	if isMisspeltAlias := p.fault == misspeltKey && p.similar == "alias"; isMisspeltAlias || p.fault == sideWithoutCluster {
 		d.formerSlug = slugs.UnknownKey
@@ -45,6 +49,9 @@ func (p ineffectiveKey) describe() draft {
 	}
 	if key := p.replacementKey(); p.replacement != "" && key != p.replacement && !p.canRename {
 		d.observed = append(d.observed, property("meantKey", key)...)
+	}
+	if d.consequence == "" && p.fault == misspeltKeyInEffect {
+		d.consequence = "A later change of this line would have no effect."
 	}
 	if d.consequence == "" && severity > finding.Info {
 		d.consequence = "The default, or a value set elsewhere, applies instead."
@@ -79,6 +86,8 @@ func (p ineffectiveKey) fixes() []remedy {
 	switch {
 	case p.belongsTo != 0:
 		return p.moveFix()
+	case p.fault == misspeltKeyInEffect && p.definition.Name != "":
+		advice = "Remove the line; the " + ownerOf(p.definition).String() + " already has the value."
 	case p.replacement != "" && harm != "":
 		advice = "Remove the line. Where this value takes effect, " + harm + "."
 	case p.isFactorOfCluster():
@@ -106,11 +115,15 @@ func (p ineffectiveKey) fixes() []remedy {
 
 func (p ineffectiveKey) moveFix() []remedy {
 	key := cmp.Or(p.similar, p.key)
-	addition := change{kind: addKey, key: key, value: p.value, place: "in the configuration of " + p.belongsTo.String()}
+	value := cmp.Or(p.newValue, p.value)
+	addition := change{kind: addKey, key: key, value: value, place: "in the configuration of " + p.belongsTo.String()}
 	if flows := p.setup.files.runningFlowsAt(p.at); len(flows) == 1 && flows[0].HasComponent(p.belongsTo) {
-		addition = flows[0].newSettingOf(p.belongsTo, key, p.value)
+		addition = flows[0].newSettingOf(p.belongsTo, key, value)
 	}
 	fix := p.setup.fixBy(removal(p.at), "Move it to the %s, as %s.", p.belongsTo, key)
+	if p.newValue != "" {
+		fix[0].text += " That has another unit, so set it to " + p.newValue + "."
+	}
 	fix[0].changes = append(fix[0].changes, addition)
 	return fix
 }
@@ -128,6 +141,26 @@ func (p ineffectiveKey) isMissingOnOwner() bool {
 	effective := flows[0].setting(owner, p.name)
 	hasDefault := effective.Rule == conf.RuleDefault && !effective.mayBeSetLater()
 	return hasDefault && !isUnresolved(p.value) && !flows[0].runsWith(p.name, p.value)
+}
+
+// isMisspeltButInEffect reports whether all flows already run with the value that a misspelt key asks for.
+func (p ineffectiveKey) isMisspeltButInEffect() bool {
+	if p.fault != misspeltKey && p.fault != misspeltKeyOfOtherConnector {
+		return false
+	}
+	flows := p.setup.files.runningFlowsAt(p.at)
+	lacksValue := func(f *flow) bool { return !f.runsWith(p.similar, p.value) }
+	return len(flows) > 0 && !slices.ContainsFunc(flows, lacksValue)
+}
+
+// isIdle reports whether the line can simply go: nothing reads it, and no other key is known to do what it asks for.
+func (p ineffectiveKey) isIdle() bool {
+	switch p.fault {
+	case unknownKey, brokerKey, unknownClientKey, keyOfOtherClient, groupMembershipKey, groupKeyWithoutAlias, groupOnConnector,
+		flowPrefixOnConnector, clustersOnConnector, sinkDeadLetterQueue, clientIDWithoutPrefix, misspeltKeyInEffect:
+		return p.belongsTo == 0
+	}
+	return false
 }
 
 // isRepeatedOnOwner reports whether the right connector is given the same value, as when all share one configuration.
@@ -151,7 +184,7 @@ func (p ineffectiveKey) replacementKey() string {
 // definiteReplacement returns the one key that can replace the written one, or "" if the user has to choose.
 func (p ineffectiveKey) definiteReplacement() string {
 	name, key := cmp.Or(p.similar, p.name), p.replacementKey()
-	if version := p.setup.version; !needsFlowPrefix(name, version) && key == (keyContext{version: version}).asConnectorKey(name) {
+	if strings.HasSuffix(key, orForAllFlows(name)) {
 		return name // without a prefix, it applies to all flows
 	}
 	if strings.Contains(key, " ") || strings.HasPrefix(key, "SOURCE->TARGET.") {

@@ -21,6 +21,16 @@ var keyWordings = map[keyFault]keyWording{
 		cause: `Unknown setting "{key}"; did you mean "{similar}"? MirrorMaker 2 silently ignores unknown ` +
 			"settings, so the default applies.",
 	},
+	misspeltKeyInEffect: {
+		slug:     slugs.MisspeltKey,
+		severity: finding.Warning,
+		cause:    `Unknown setting "{key}"; did you mean "{similar}"? The line is ignored, but {similar} already has this value.`,
+	},
+	misspeltKeyOfOtherConnector: {
+		slug:     slugs.MisspeltKey,
+		severity: finding.Warning,
+		cause:    `Unknown setting "{key}". It looks like {similar}, which is read by the {readers}.`,
+	},
 	misspeltOldName: {
 		slug:     slugs.MisspeltKey,
 		severity: finding.Warning,

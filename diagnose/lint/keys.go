@@ -99,6 +99,8 @@ type keyContext struct {
 	hasCustomClasses bool
 	// siblings reports whether the same configuration sets a key. It may be nil.
 	siblings func(key string) bool
+	// likelyFlows returns the flows whose prefixes a fix may name. It is nil outside mm2.properties.
+	likelyFlows func() []*flow
 	// mirror is the flow that the connector belongs to, if the key is in a KafkaMirrorMaker2 resource, and otherwise
 	// nil. It is used to look up the settings of the flow's other connectors.
 	mirror *flow
@@ -129,13 +131,13 @@ func (at keyContext) asConnectorKey(key string) string {
 	switch {
 	case at.mode == mm2.ModeStrimzi:
 		return key + " under the config of the connector"
-	case at.flow != "":
-		return at.flow + "." + key
-	case needsFlowPrefix(key, at.version):
-		return "SOURCE->TARGET." + key
+	case at.flow != "", needsFlowPrefix(key, at.version):
+		return at.asFlowKey(key)
 	}
-	return "SOURCE->TARGET." + key + ", or " + key + " for all flows"
+	return at.asFlowKey(key) + orForAllFlows(key)
 }
+
+func orForAllFlows(key string) string { return ", or " + key + " for all flows" }
 
 // needsFlowPrefix reports whether connect-mirror-maker drops a connector's setting that is written without a prefix.
 func needsFlowPrefix(key string, version mm2.Version) bool {
@@ -194,6 +196,10 @@ func classifyMisspeltKey(key, similar string, at keyContext, names []string) key
 	}
 
 	v := untypedKey(key).with(misspeltKey, facts)
+	if isOfOtherConnector(meant, at.component) {
+		facts.definition, facts.belongsTo, facts.canRename = meant, ownerOf(meant), false
+		v = v.with(misspeltKeyOfOtherConnector, facts)
+	}
 	byDefault, _ := meant.Default(at.version)
 	isMainSwitch := meant.Type == conf.Boolean && meant.ReadBy&(conf.SourceConnector|conf.CheckpointConnector) != 0
 	if isMainSwitch && !strings.EqualFold(value, byDefault) {

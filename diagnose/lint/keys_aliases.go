@@ -66,11 +66,14 @@ func (s *setup) withoutWordsBeforeAlias(key string) string {
 }
 
 func (p unknownAlias) describe() draft {
-	slug, fixes := slugs.UnknownAliasInFlow, p.setup.textOnlyFix("Use an alias listed in clusters, or add %s to clusters.", p.alias)
+	slug, fixes := slugs.UnknownAliasInFlow, p.setup.textOnlyFix("Use %s as the alias, or add %s to clusters.", strings.Join(p.listed, " or "), p.alias)
 	if p.meant != "" {
 		slug, fixes = slugs.WrongPrefix, p.setup.renameFix(p.at, p.meant)
 	} else if key := p.keyInListedCase(); key != "" {
 		fixes = p.setup.fixBy(newName(p.at, key), "Use %s instead of %s.", printable(key), printable(p.at.key))
+	}
+	if listing := p.setup.listAliasesFix(p.alias); listing != nil && p.meant == "" {
+		fixes = listing
 	}
 	return draft{
 		slug:       slug,
@@ -110,7 +113,7 @@ func aliasHint(alias string, listed []string) string {
 type unknownFlow struct {
 	setup            *setup
 	at               location
-	source           string
+	source, target   string
 	listed, unlisted []string
 	// likelyFlow is the only enabled flow, if there is one. key is the setting after the prefix.
 	likelyFlow, key string
@@ -121,7 +124,7 @@ type unknownFlow struct {
 func newUnknownFlow(s *setup, e confdoc.PropertyEntry, aliases []string) unknownFlow {
 	source, rest, _ := strings.Cut(e.Key, "->")
 	target, key, hasKey := strings.Cut(rest, ".")
-	p := unknownFlow{setup: s, at: s.entryLocation(e), source: source, listed: aliases, key: key}
+	p := unknownFlow{setup: s, at: s.entryLocation(e), source: source, target: target, listed: aliases, key: key}
 	if !slices.Contains(aliases, source) {
 		p.unlisted = append(p.unlisted, source)
 	}
@@ -143,7 +146,7 @@ func (p unknownFlow) describe() draft {
 		at:          p.at,
 		cause:       fmt.Sprintf("%s and %[1]s are the same cluster; a flow needs two.", p.source),
 		consequence: "The setting has no effect.",
-		fixes:       p.setup.textOnlyFix("Use the aliases listed in clusters."),
+		fixes:       p.setup.textOnlyFix("Name two different clusters in the prefix, or remove the line."),
 	}
 	if strings.HasSuffix(p.at.key, ".enabled") {
 		d.severity = finding.Error
@@ -152,14 +155,76 @@ func (p unknownFlow) describe() draft {
 		d.cause = fmt.Sprintf("The clusters setting lists %s but not %s, so the line is ignored%s.",
 			strings.Join(p.listed, ", "), strings.Join(p.unlisted, " and "), aliasHint(p.unlisted[0], p.listed))
 	}
-	switch {
+	switch listing, respelt := p.setup.listAliasesFix(p.unlisted...), p.respeltKey(); {
 	case p.isUnknownKey:
 		d.fixes = p.setup.fixBy(removal(p.at), "Remove the line: %s is not a flow setting.", printable(p.key))
+	case listing != nil:
+		d.fixes = listing
+	case respelt != "":
+		d.fixes = p.setup.fixBy(newName(p.at, respelt), "If you meant %s, use %s.", strings.TrimSuffix(respelt, "."+p.key), respelt)
+		d.fixes[0].isGuess = true
 	case p.likelyFlow != "" && !p.isTaken:
 		d.fixes = p.setup.fixBy(newName(p.at, p.likelyFlow+"."+p.key), "If you meant %s, use %[1]s.%s.", p.likelyFlow, p.key)
 		d.fixes[0].isGuess = true
-	case p.isTaken && len(p.unlisted) > 0:
+	case len(p.unlisted) > 0:
 		d.fixes = p.setup.textOnlyFix("Add %s to clusters, with its bootstrap.servers, or remove the line.", strings.Join(p.unlisted, " and "))
 	}
 	return d
+}
+
+// respeltKey returns the key with the listed aliases that its own resemble, or "" if there are none or that key is set.
+func (p unknownFlow) respeltKey() string {
+	source, target := listedLike(p.source, p.listed), listedLike(p.target, p.listed)
+	key := source + "->" + target + "." + p.key
+	if _, isSet := p.setup.props.Lookup(key); source == "" || target == "" || source == target || p.key == "" || isSet {
+		return ""
+	}
+	return key
+}
+
+func listedLike(alias string, listed []string) string {
+	if slices.Contains(listed, alias) {
+		return alias
+	}
+	if i := slices.IndexFunc(listed, func(other string) bool { return strings.EqualFold(alias, other) }); i >= 0 {
+		return listed[i]
+	}
+	return suggestName(alias, listed)
+}
+
+// listAliasesFix returns the advice to correct "clusters", if the file gives each of the unlisted aliases an address and
+// a flow. It returns nil otherwise. The new list is the same for all such lines, and drops an alias that no line uses.
+func (s *setup) listAliasesFix(unlisted ...string) []remedy {
+	entry, isListed := s.props.Lookup("clusters")
+	if !isListed || s.clustersInferred || len(unlisted) == 0 {
+		return nil
+	}
+	inFlows := s.aliasesInFlowPrefixes()
+	isUnused := func(alias string) bool { return !inFlows[alias] && len(s.props.EntriesWithPrefix(alias+".")) == 0 }
+	aliases := slices.DeleteFunc(mm2.SplitList(entry.Value), isUnused)
+	for _, alias := range aliasesWithBootstrap(s.props) {
+		if inFlows[alias] && !slices.Contains(aliases, alias) {
+			aliases = append(aliases, alias)
+		}
+	}
+	if slices.ContainsFunc(unlisted, func(alias string) bool { return !slices.Contains(aliases, alias) }) {
+		return nil
+	}
+	fix := s.changeValueFix(s.entryLocation(entry), strings.Join(aliases, ", "))
+	if slices.ContainsFunc(s.flows, func(f *flow) bool { return f.Enabled }) {
+		fix[0].text += ", or remove the line if its cluster is no longer in use."
+		fix[0].isGuess = true
+	}
+	return fix
+}
+
+func (s *setup) aliasesInFlowPrefixes() map[string]bool {
+	aliases := map[string]bool{}
+	for _, e := range s.props.EffectiveEntries() {
+		if source, rest, isOfFlow := strings.Cut(e.Key, "->"); isOfFlow {
+			target, _, _ := strings.Cut(rest, ".")
+			aliases[source], aliases[target] = true, true
+		}
+	}
+	return aliases
 }

@@ -36,7 +36,9 @@ func classifyConnectorKey(key string, at keyContext) keyVerdict {
 	if hasAnyPrefix(key, connectorPluginPrefixes...) {
 		return untypedKey(key)
 	}
-	if fault := sinkOnlyFault(key); fault != noKeyFault {
+	if fault := sinkOnlyFault(key); fault == sinkTopicsRegex && !at.alsoSets(mm2.KeyTopics) && at.mirror == nil {
+		return untypedKey(key).withReplacement(fault, at.prefix+mm2.KeyTopics)
+	} else if fault != noKeyFault {
 		return untypedKey(key).withFault(fault)
 	}
 
@@ -65,7 +67,7 @@ func classifyMirrorKey(k conf.MM2Key, at keyContext) keyVerdict {
 		return classifyByVersion(k, at)
 	}
 	v := typedKey(k.Name, k.Type)
-	if isReadByConnect := k.Name == "tasks.max" || k.Name == "exactly.once.support"; isReadByConnect {
+	if !isOfOtherConnector(k, at.component) {
 		return v
 	}
 	v = v.with(keyOnWrongConnector, keyFacts{definition: k, connector: at.component})
@@ -73,6 +75,12 @@ func classifyMirrorKey(k conf.MM2Key, at keyContext) keyVerdict {
 		v.severity, v.belongsTo = finding.Warning, conf.CheckpointConnector
 	}
 	return v
+}
+
+// isOfOtherConnector reports whether a setting is read by some connector, but not by the given one.
+func isOfOtherConnector(k conf.MM2Key, connector conf.Component) bool {
+	isReadByConnect := k.Name == "tasks.max" || k.Name == "exactly.once.support"
+	return connector&anyConnector != 0 && k.ReadBy&anyConnector != 0 && k.ReadBy&connector == 0 && !isReadByConnect
 }
 
 // isMisplacedCheckpointKey reports whether a setting of the checkpoint connector fails to take effect because it is

@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -65,6 +64,7 @@ func (s *setup) contextFor(e confdoc.PropertyEntry, flow string) keyContext {
 		flow:             flow,
 		value:            e.Value,
 		hasCustomClasses: s.hasCustomClasses,
+		likelyFlows:      s.likelyFlows,
 	}
 	if flow != "" && strings.HasPrefix(e.Key, flow+".") {
 		at.prefix = flow + "."
@@ -137,7 +137,7 @@ func classifyUnprefixedMM2Key(key string, at keyContext) (keyVerdict, bool) {
 	case key == "clusters", k.ReadBy&conf.DedicatedLauncher != 0 && !isOfConnector:
 		return typedKey(key, k.Type), true
 	case hasSide && afterSide != "alias":
-		return untypedKey(key).withReplacement(addressUnderSide, "ALIAS.bootstrap.servers"), true
+		return untypedKey(key).withReplacement(addressUnderSide, at.asClusterKey(aliasOfSide(key, bothAliases), afterSide)), true
 	case isOfConnector:
 		v := classifyConnectorKey(key, at)
 		if v.takesEffect() && needsFlowPrefix(key, at.version) {
@@ -155,7 +155,7 @@ func classifyDroppedKey(key string, at keyContext) keyVerdict {
 	if v, ok := classifyDroppedClientKey(key, at); ok {
 		return v
 	}
-	v, forWorker := untypedKey(key), cmp.Or(at.dedicatedTarget(), "TARGET")+"."+key
+	v, forWorker := untypedKey(key), at.withPrefixes(aliasOfTarget, "TARGET", key, "and")
 	k, isKnown := conf.LookupKafkaKey(key)
 	switch {
 	case hasAnyPrefix(key, "transforms.", "predicates.", "topic.creation."):
@@ -175,7 +175,7 @@ func classifyDroppedKey(key string, at keyContext) keyVerdict {
 	case key == "client.id":
 		return v.withFault(clientIDWithoutPrefix)
 	case isKnown && k.ReadBy&anyClient != 0:
-		return typedKey(key, k.Type).withReplacement(clientKeyWithoutPrefix, "ALIAS."+clientOf(k).prefix+key)
+		return typedKey(key, k.Type).withReplacement(clientKeyWithoutPrefix, at.asClientKey(key, clientOf(k), key))
 	case isBrokerKey(key):
 		return v.withFault(brokerKey)
 	}
@@ -186,13 +186,16 @@ func classifyDroppedKey(key string, at keyContext) keyVerdict {
 // because it is written as in a connector's configuration, such as consumer.max.poll.records. connect-mirror-maker
 // ignores such a line. It returns false for other keys.
 func classifyDroppedClientKey(key string, at keyContext) (keyVerdict, bool) {
-	if _, name, ok := cutConnectorClient(key); ok {
+	if client, name, ok := cutConnectorClient(key); ok {
 		if k, isKnown := conf.LookupKafkaKey(name); isKnown {
 			fault := clientKeyWithoutAlias
 			if isGroupMembershipKey(name) {
 				fault = groupKeyWithoutAlias
 			}
-			return typedKey(name, k.Type).with(fault, keyFacts{key: key, replacement: "ALIAS." + key}), true
+			if k.ReadBy&client.reads == 0 && fault == clientKeyWithoutAlias {
+				return classifyClientKey(name, client, client.prefix, at), true // no prefix would put it into effect
+			}
+			return typedKey(name, k.Type).with(fault, keyFacts{key: key, replacement: at.asClientKey(key, client, name)}), true
 		}
 	}
 	if _, _, ok := cutOverride(key); ok {
@@ -202,7 +205,7 @@ func classifyDroppedClientKey(key string, at keyContext) (keyVerdict, bool) {
 		_, name, isOfClient := cutClient(rest)
 		_, isKnown := conf.LookupKafkaKey(name)
 		if conf.IsClusterConnectionKey(rest, mm2.Version{}) || isOfClient && isKnown {
-			return untypedKey(rest).with(clusterKeyUnderSide, keyFacts{key: key, replacement: "ALIAS." + rest}), true
+			return untypedKey(rest).with(clusterKeyUnderSide, keyFacts{key: key, replacement: at.asClusterKey(aliasOfSide(key, bothAliases), rest)}), true
 		}
 	}
 	return keyVerdict{}, false

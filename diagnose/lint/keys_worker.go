@@ -99,13 +99,11 @@ func classifyWorkerClientKey(key string, at keyContext) (keyVerdict, bool) {
 		return keyVerdict{}, false
 	}
 	v := classifyClientKey(name, client, client.prefix, at)
-	// Before 2.8, connect-mirror-maker did not pass a cluster's client settings to the connectors.
-	isNotPassedOn := at.isDedicated() && !at.version.IsZero() && at.version.Before(2, 8, 0)
 	switch {
 	case !v.takesEffect():
 		return v, true
-	case isNotPassedOn && client != producerClient:
-		return v.with(clientKeyNotPassedOn, keyFacts{key: key, replacement: "SOURCE->TARGET." + key}), true
+	case at.dropsClientKeysOfClusters() && client != producerClient:
+		return v.with(clientKeyNotPassedOn, keyFacts{key: key, replacement: at.asFlowKey(key)}), true
 	case client == consumerClient && isGroupMembershipKey(name):
 		return v.withFault(groupMembershipKey), true
 	}

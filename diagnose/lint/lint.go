@@ -71,6 +71,8 @@ var flowRules = []func(*flow) problems{
 	whenRunning(findSameAddress),
 	findWorkerOnSource,
 	findFlowNotEnabled,
+	findMissingSourceConnector,
+	whenRunning(findAllTopicsExcluded),
 	whenRunning(findMissingCheckpointConnector),
 	whenRunning(findDisabledCheckpoints),
 	whenRunning(findDisabledGroupOffsetSync),
@@ -106,6 +108,7 @@ var flowRules = []func(*flow) problems{
 
 // setupRules look at all flows of one configuration.
 var setupRules = []func(*setup) problems{
+	findAllFlowsDisabled,
 	findDisagreeingAliases,
 	findWorkerFileCollisions,
 	findMissingBootstrapServers,

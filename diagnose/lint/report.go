@@ -27,6 +27,7 @@ type draft struct {
 	parts []draft
 	// harmsOnlyOffsets is true if the problem does not affect the replication of records.
 	harmsOnlyOffsets bool
+	isIdleKey        bool // see finding.Finding
 }
 
 // report collects the findings for all files that are linted together.
@@ -124,6 +125,7 @@ func (r *report) findingOf(d draft) finding.Finding {
 		Consequence:  d.consequence,
 		Bugs:         d.bugs,
 		Consequences: d.effects,
+		IsIdleKey:    d.isIdleKey && len(d.effects) == 0,
 	}
 	for _, advice := range d.fixes {
 		f.Fixes = append(f.Fixes, r.trial.fixOf(advice))

@@ -36,7 +36,7 @@ func (f *flow) mayGetConnectorLater() bool {
 	if mirror := f.at[wholeMirror]; s.mode == mm2.ModeStrimzi {
 		return s.overlay || s.files.templateOf(s.file).MayAddSiblings(mirror.line, mirror.col)
 	}
-	return s.partial[f.at[conf.SourceConnector].file]
+	return s.partial[f.location().file]
 }
 
 type missingCheckpointConnector struct{ flow *flow }
@@ -50,12 +50,13 @@ func (p missingCheckpointConnector) describe() draft {
 		at:          f.location().withKey("checkpointConnector"),
 		flow:        f.Name(),
 		consequence: "After a failover, consumers fall back to auto.offset.reset.",
-		fixes: s.textOnlyFix("Add a MirrorCheckpointConnector for %s with sync.group.offsets.enabled = true and the same "+
-			"replication policy, separator and offset-syncs topic location as its source connector.", f.Name()),
 	}
+	connector := "MirrorCheckpointConnector"
 	if s.mode == mm2.ModeStrimzi {
-		d.at = f.at[wholeMirror].withKey(d.at.key)
+		d.at, connector = f.at[wholeMirror].withKey(d.at.key), strimziSectionOf(conf.CheckpointConnector)
 	}
+	d.fixes = f.orRecordsOnly(s.textOnlyFix("Add a %s for %s with sync.group.offsets.enabled = true and the same "+
+		"replication policy, separator and offset-syncs topic location as its source connector.", connector, f.Name()))
 	switch {
 	case s.mode == mm2.ModeStrimzi && !f.setting(conf.SourceConnector, mm2.KeyGroups).IsDefault():
 		d.severity = finding.Error
@@ -69,7 +70,7 @@ func (p missingCheckpointConnector) describe() draft {
 		d.cause = "Only the source connector of " + f.Name() + " was provided. Without a MirrorCheckpointConnector " + effect
 	}
 	if s.version.Lacks(mm2.GroupOffsetSync) {
-		d.fixes = s.textOnlyFix("Upgrade to %s or later, and add a MirrorCheckpointConnector for %s.", mm2.RecommendedRelease, f.Name())
+		d.fixes = s.textOnlyFix("Upgrade to %s or later, and add a %s for %s.", mm2.RecommendedRelease, connector, f.Name())
 	}
 	return d
 }
@@ -119,6 +120,9 @@ func (p disabledCheckpoints) describe() draft {
 		"configuration is rejected)."
 	d.consequence = "No group offsets are replicated."
 	d.fixes = emit.changeFix("true")
+	if !p.flow.syncsGroupOffsets() {
+		d.fixes = p.flow.orRecordsOnly(d.fixes)
+	}
 	return d
 }
 

@@ -127,9 +127,10 @@ func findAllGroupsExcluded(f *flow) problems {
 	return problems{allGroupsExcluded{f.groupFilter().exclude}}
 }
 
-func (f *flow) excludesAllGroups() bool {
-	filter := f.groupFilter()
-	return filter.isCompiled() && slices.ContainsFunc(filter.ExcludePatterns(), func(pattern string) bool {
+func (f *flow) excludesAllGroups() bool { return f.groupFilter().excludesAll() }
+
+func (n nameFilter) excludesAll() bool {
+	return n.isCompiled() && slices.ContainsFunc(n.ExcludePatterns(), func(pattern string) bool {
 		return slices.Contains([]string{".*", ".+"}, strings.Trim(pattern, "^$()"))
 	})
 }

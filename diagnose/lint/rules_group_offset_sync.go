@@ -101,14 +101,13 @@ func (p disabledGroupOffsetSync) describe() draft {
 func (p disabledGroupOffsetSync) fixes() []remedy {
 	f, sync := p.flow, p.flow.groupOffsetSync()
 	switch {
+	case f.selectsNoGroups() && !p.reverseSyncs:
+		return f.setup.textOnlyFix("If consumers will fail over, list their groups in %s and set %s = true. %s",
+			f.groupFilter().include.writtenKey(), sync.writtenKey(), f.recordsOnlyAdvice())
 	case p.reverse == nil && sync.IsDefault():
-		fix := sync.addFix("true")
-		fix[0].text += " " + f.recordsOnlyAdvice()
-		return fix
+		return f.orRecordsOnly(sync.addFix("true"))
 	case p.reverse == nil:
-		fix := sync.changeFix("true")
-		fix[0].text += ". " + f.recordsOnlyAdvice()
-		return fix
+		return f.orRecordsOnly(sync.changeFix("true"))
 	case p.reverseSyncs || p.belongsToReverse:
 		return f.setup.textOnlyFix("Leave group offset sync disabled while the groups run on %s: only %s should "+
 			"sync their offsets then. If the groups run on %s, enable the sync for %s "+
@@ -120,14 +119,31 @@ func (p disabledGroupOffsetSync) fixes() []remedy {
 	return fix
 }
 
-// recordsOnlyAdvice says how to declare that a flow replicates only records. From 3.9.0 on, Connect rejects a
-// checkpoint connector without checkpoints (KIP-1031), which only connect-mirror-maker tolerates.
+func (f *flow) selectsNoGroups() bool {
+	include := f.groupFilter().include
+	return !include.IsDefault() && isEmptyList(include.Value)
+}
+
+// recordsOnlyAdvice says how to declare that a flow replicates only records, in the same words as diagnose.
 func (f *flow) recordsOnlyAdvice() string {
-	if f.setup.mode != mm2.ModeDedicated {
-		return finding.RecordsOnlyAdvice(f.Name())
+	switch {
+	case !f.HasComponent(conf.CheckpointConnector):
+		return finding.RecordsOnlyAdvice(f.Name(), slugs.CheckpointConnectorMissing)
+	case f.emitCheckpoints().isOff():
+		return finding.RecordsOnlyAdvice(f.Name(), slugs.CheckpointsDisabled)
 	}
-	return fmt.Sprintf("If no consumers will fail over, set %s.%s = false and %[1]s.%[3]s = false instead.",
-		f.Name(), mm2.KeySyncGroupOffsetsEnabled, mm2.KeyEmitCheckpointsEnabled)
+	return finding.RecordsOnlyAdvice(f.Name())
+}
+
+// orRecordsOnly adds the advice for a flow that needs no offsets. In mm2.properties, two settings declare the same. From
+// 3.9.0 on, Connect rejects a checkpoint connector without checkpoints (KIP-1031), which only connect-mirror-maker tolerates.
+func (f *flow) orRecordsOnly(fix []remedy) []remedy {
+	fix[0].text = sentence(fix[0].text) + " " + f.recordsOnlyAdvice()
+	if f.setup.mode != mm2.ModeDedicated {
+		return fix
+	}
+	return append(fix, f.setup.textOnlyFix("To declare in the file itself that only records are replicated, set %s.%s = false "+
+		"and %[1]s.%[3]s = false.", f.Name(), mm2.KeySyncGroupOffsetsEnabled, mm2.KeyEmitCheckpointsEnabled)...)
 }
 
 type groupOffsetSyncUnsupported struct{ flow *flow }

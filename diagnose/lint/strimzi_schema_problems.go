@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
 type missingSpec struct{ setup *setup }
@@ -158,13 +159,47 @@ func (p unknownField) guessIntent() (hint string, fixes []remedy) {
 	case name == "trustedCertificates":
 		return "It belongs under tls.", s.textOnlyFix("Move %s under tls.", name)
 	case strings.Contains(name, "."):
-		return "Kafka settings belong under config.", s.textOnlyFix("Move %s under config.", name)
+		if place := p.placeOfSetting(); place != "" {
+			return "Kafka settings belong under config.", s.textOnlyFix("Move %s %s.", name, place)
+		}
+		hint = "It would have no effect under config either."
 	case name == "heartbeatConnector" && s.isV1():
 		hint = "It was removed in v1; nothing depends on heartbeats."
 	case slices.Contains([]string{"connectCluster", "clusters", "sourceCluster", "targetCluster"}, name):
 		hint = "v1 uses spec.target, and a source in each mirror."
 	}
 	return hint, s.fixBy(removal(p.location()), "Remove the field.")
+}
+
+// placeOfSetting says where a field takes effect as a Kafka setting, or returns "" if it does so nowhere.
+func (p unknownField) placeOfSetting() string {
+	name, hasConfig := p.field.Key, slices.Contains(p.known, "config")
+	at := keyContext{component: anyConnector, version: p.setup.version, mode: p.setup.mode, value: p.field.Value.ScalarText()}
+	isInConnector := strings.HasSuffix(p.path, "Connector.")
+	isOfWorker := classifyWorkerKey(name, at).takesEffect()
+	switch k, isOfMM2 := conf.LookupMM2Key(name); {
+	case name == "tasks.max":
+		return "to the field tasksMax of each connector"
+	case isOfWorker && hasConfig && !isInConnector:
+		return "under config"
+	case classifyConnectorKey(name, at).takesEffect():
+		isReadHere := func(c conf.Component) bool {
+			return strings.HasSuffix(p.path, strimziSectionOf(c)+".") && !(isOfMM2 && isOfOtherConnector(k, c))
+		}
+		if slices.ContainsFunc(allConnectors, isReadHere) {
+			return "under config"
+		}
+		var places []string
+		for _, c := range allConnectors {
+			if k.ReadBy&c != 0 && (c != conf.HeartbeatConnector || len(places) == 0) {
+				places = append(places, strimziSectionOf(c)+".config")
+			}
+		}
+		return "under " + cmp.Or(strings.Join(places, " and "), "sourceConnector.config")
+	case isOfWorker:
+		return "under the config of the target cluster"
+	}
+	return ""
 }
 
 func (p unknownField) location() location { return p.setup.fieldLocation(&p.field, p.path+p.field.Key) }

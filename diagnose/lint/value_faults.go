@@ -53,10 +53,12 @@ const (
 
 	// Patterns.
 	emptyInclude
+	noGroups
 	patternCutByComma
 	invalidPattern
 	commentAsPattern
 	unmatchablePattern
+	illegalCharInPattern
 	quotedPattern
 	globPattern
 )

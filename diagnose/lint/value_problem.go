@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -58,6 +59,9 @@ func (p invalidValue) describe() draft {
 	}
 	if p.isOnlyPossible {
 		d.severity = finding.Warning
+	}
+	if p.fault == noGroups && !slices.ContainsFunc(p.setup.files.runningFlowsAt(p.at), (*flow).syncsGroupOffsets) {
+		d.severity = finding.Info // a decision, and nothing contradicts it
 	}
 	if d.severity == finding.Error {
 		d.consequence = "The setting does not work as intended, or MirrorMaker 2 does not start."

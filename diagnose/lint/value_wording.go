@@ -241,6 +241,13 @@ var valueWordings = map[valueFault]valueWording{
 		slug:     slugs.FilterTooNarrow,
 		severity: finding.Warning,
 		cause:    "An empty list of {name} matches nothing.",
+		advice:   "List the topics to replicate in {key}; .* selects all.",
+	},
+	noGroups: {
+		slug:     slugs.FilterTooNarrow,
+		severity: finding.Warning,
+		cause:    "{key} selects no group, so no group offsets are replicated.",
+		advice:   "If consumers will fail over, list their groups in {key}. Otherwise keep the line, and leave group offset sync disabled.",
 	},
 	patternCutByComma: {
 		slug:     slugs.RegexComma,
@@ -267,6 +274,12 @@ var valueWordings = map[valueFault]valueWording{
 		severity: finding.Warning,
 		cause:    "No {filtered} name contains {reason}, so the pattern {element} matches nothing.",
 		advice:   "Separate patterns with commas, and alternatives with | and no spaces.",
+	},
+	illegalCharInPattern: {
+		slug:     slugs.FilterTooNarrow,
+		severity: finding.Warning,
+		cause:    "No {filtered} name contains {reason}, so the pattern {element} matches nothing.",
+		advice:   "Write the pattern without {reason}. A topic name has only letters, digits, dots, underscores and hyphens.",
 	},
 	quotedPattern: {
 		slug:     slugs.QuotedValue,

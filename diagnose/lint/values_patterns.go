@@ -37,7 +37,7 @@ func (v value) checkPatterns(patterns []string) (found problems) {
 	isInclude := v.filtered() == v.name
 	if len(patterns) == 0 {
 		if isInclude && !v.setup.isOfDisabledFlow(v.at.key) {
-			return v.correctable(emptyInclude, ".*")
+			return v.invalid(v.emptyIncludeFault(), valueFacts{})
 		}
 		return nil
 	}
@@ -56,6 +56,19 @@ func (v value) checkPatterns(patterns []string) (found problems) {
 		}
 	}
 	return found
+}
+
+func (v value) emptyIncludeFault() valueFault {
+	if v.name == mm2.KeyGroups {
+		return noGroups
+	}
+	return emptyInclude
+}
+
+// isEmptyList reports whether a list is empty, or is only a pair of quotes. Kafka reads those as a pattern, which selects
+// nothing either.
+func isEmptyList(text string) bool {
+	return slices.Contains([]string{"", `""`, "''"}, strings.TrimSpace(text))
 }
 
 // isOfDisabledFlow reports whether a key of mm2.properties belongs to a flow that is explicitly disabled.
@@ -101,6 +114,12 @@ func (v value) checkPattern(pattern string) problems {
 	switch {
 	case strings.HasPrefix(pattern, "#"):
 		return v.invalid(commentAsPattern, facts)
+	case facts.reason == "/", facts.reason == "=":
+		if isDelimited := len(pattern) > 2 && pattern[0] == '/' && strings.HasSuffix(pattern, "/"); isDelimited {
+			corrected := strings.Replace(v.text, pattern, strings.Trim(pattern, "/"), 1)
+			facts.correction = &corrected
+		}
+		return v.invalid(illegalCharInPattern, facts)
 	case facts.reason != "":
 		return v.invalid(unmatchablePattern, facts)
 	case len(pattern) > 1 && hasAnyPrefix(pattern, `"`, "'"):

@@ -26,6 +26,8 @@ func (v value) checkSyntax() problems {
 		return v.correctable(secondSeparator, strings.TrimLeft(v.text, "= "))
 	case v.setup.isProperties() && v.hasTrailingComment():
 		return v.correctable(commentInValue, strings.TrimSpace(v.raw[:trailingComment.FindStringIndex(v.raw)[0]]))
+	case v.isTyped && v.name == mm2.KeyGroups && isEmptyList(v.text):
+		return v.checkPatterns(nil)
 	case v.isTyped && v.isQuoted():
 		unquoted := strings.TrimSpace(strings.ReplaceAll(v.text, v.text[:1], ""))
 		acceptsAnyText := v.isText() && len(v.constraints()) == 0 && !strings.HasSuffix(v.name, "bootstrap.servers")

@@ -29,12 +29,20 @@ func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
 		report:  &finding.Report{Tool: fwf.Tool, Command: fwf.Command, Findings: fwf.Findings},
 	}
 	blocks := fwf.lintBlocks(o.HideInfo)
+	if !o.Verbose {
+		blocks = joinIdleKeys(blocks)
+	}
 	for i, block := range blocks {
 		f := block[0]
 		p.Blank()
 		p.lintPlaces(fwf, block)
-		p.label("cause", p.prose(block.causes()))
-		p.lintAdvice(block)
+		if keys := block.idleKeys(); len(keys) > 1 && !o.Verbose {
+			p.label("cause", p.prose(fmt.Sprintf("These %d settings are ignored: %s. -v says why.", len(keys), joinWithAnd(keys))))
+			p.label("fix", "Remove them; that changes nothing.")
+		} else {
+			p.label("cause", p.prose(block.causes()))
+			p.lintAdvice(block)
+		}
 		last := i+1 == len(blocks) || blocks[i+1][0].Code != f.Code
 		if f.Code > 0 && last {
 			p.label("docs", "mm2doctor explain "+f.Code.String())
@@ -93,13 +101,65 @@ func (b lintBlock) sharedCause() string {
 			settings = append(settings, setting)
 		}
 	}
-	last := len(settings) - 1
-	if last == 0 {
+	if len(settings) == 1 {
 		return b[0].Cause
 	}
-	_, statement := splitCause(b[0])
-	names := strings.Join(settings[:last], ", ") + " and " + settings[last]
-	return "Each of " + names + " " + statement
+	return b[0].Cause + " The same applies to " + joinWithAnd(settings[1:]) + "."
+}
+
+func joinWithAnd(names []string) string {
+	last := len(names) - 1
+	if last == 0 {
+		return names[0]
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last]
+}
+
+// idleKeys returns the names of the block's settings if all of them can simply be removed, and otherwise nil.
+func (b lintBlock) idleKeys() (names []string) {
+	for _, f := range b {
+		if !f.IsIdleKey {
+			return nil
+		}
+		name := f.Subject.Key
+		if _, inConfig, ok := strings.Cut(name, ".config."); ok && strings.HasPrefix(name, "spec.") {
+			name = inConfig
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// joinIdleKeys makes one block of the ignored settings that have the same file and severity, so that they do not bury
+// the findings that matter.
+func joinIdleKeys(blocks []lintBlock) (joined []lintBlock) {
+	type blockKey struct {
+		file     string
+		severity finding.Severity
+	}
+	indexes := map[blockKey]int{}
+	for _, block := range blocks {
+		key, isIdle := blockKey{block[0].Subject.File, block[0].Severity}, block.idleKeys() != nil
+		if at, seen := indexes[key]; seen && isIdle {
+			joined[at] = append(joined[at], block...)
+			slices.SortStableFunc(joined[at], func(a, b *finding.Finding) int { return a.Subject.Line - b.Subject.Line })
+			continue
+		}
+		if isIdle {
+			indexes[key] = len(joined)
+		}
+		joined = append(joined, block)
+	}
+	return joined
+}
+
+// sharesWords reports whether another finding of the block has the same advice as f in words, but for another line.
+func (b lintBlock) sharesWords(f *finding.Finding) bool {
+	return slices.ContainsFunc(b, func(other *finding.Finding) bool {
+		return len(other.Fixes) > 0 && other.Fixes[0].Text == f.Fixes[0].Text && !reflect.DeepEqual(other.Fixes[0].Steps, f.Fixes[0].Steps)
+	})
 }
 
 // lintBlocks groups the findings to show, in the order in which each cause first appears.
@@ -190,7 +250,11 @@ func (p *printer) lintAdvice(block lintBlock) {
 		if !p.opts.Verbose {
 			if f.Severity > finding.Info && len(f.Fixes) > 0 {
 				fix := &f.Fixes[0]
-				labelOnce("fix", p.prose(truncate(fix.TextWithout(fix.Parts.Caution), longText)))
+				text := truncate(fix.TextWithout(fix.Parts.Caution), longText)
+				if block.sharesWords(f) {
+					text = "In each place: " + text
+				}
+				labelOnce("fix", p.prose(text))
 				cautions = append(cautions, fix.Parts.Caution)
 			}
 			continue

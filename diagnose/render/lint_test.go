@@ -104,7 +104,7 @@ func TestSameStatementAboutSeveralSettingsIsOneCause(t *testing.T) {
 	for _, block := range r.lintBlocks(false) {
 		causes = append(causes, block.causes())
 	}
-	if want := []string{"Each of x.y and z has no effect.", "w has no effect."}; !slices.Equal(causes, want) {
+	if want := []string{"x.y has no effect. The same applies to z.", "w has no effect."}; !slices.Equal(causes, want) {
 		t.Errorf("got %q, want %q", causes, want)
 	}
 }
@@ -320,6 +320,31 @@ func TestEverySARIFResultHasAFileAndLine(t *testing.T) {
 			if at := r.Locations[0].Physical; at == nil || at.Artifact.URI == "" || at.Region == nil || at.Region.StartLine < 1 {
 				t.Errorf("%s: %s is at %+v", name, r.RuleID, at)
 			}
+		}
+	}
+}
+
+func TestIgnoredSettingsShareOneEntry(t *testing.T) {
+	r := &FindingsWithFiles{}
+	for i, key := range []string{"foo", "topcis", "log.dirs"} {
+		r.Findings = append(r.Findings, finding.Finding{
+			Severity:  finding.Warning,
+			Subject:   finding.Subject{File: "mm2.properties", Line: i + 1, Key: key},
+			Cause:     "Cause of " + key + ".",
+			IsIdleKey: key != "topcis",
+		})
+	}
+	for verbose, causes := range map[bool][]string{
+		false: {"These 2 settings are ignored: foo and log.dirs.", "Cause of topcis."},
+		true:  {"Cause of foo.", "Cause of topcis.", "Cause of log.dirs."},
+	} {
+		var b bytes.Buffer
+		if err := WriteLintText(&b, r, LintOptions{Options: Options{Verbose: verbose}}); err != nil {
+			t.Fatal(err)
+		}
+		isMissing := func(text string) bool { return !strings.Contains(b.String(), text) }
+		if strings.Count(b.String(), "  cause ") != len(causes) || slices.ContainsFunc(causes, isMissing) || isMissing("3 warnings") {
+			t.Errorf("want %q and 3 warnings:\n%s", causes, &b)
 		}
 	}
 }

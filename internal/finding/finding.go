@@ -112,6 +112,10 @@ type Finding struct {
 	// FormerSlug is the slug under which an earlier release reported this mistake. Suppressions may still use it, or its code.
 	FormerSlug Slug `json:"-"`
 
+	// IsIdleKey marks a setting that nothing reads, and that can be removed without a replacement. check shows those of
+	// one file as one entry.
+	IsIdleKey bool `json:"-"`
+
 	// Title replaces the title of the code in the headline, where the finding knows more than that title says.
 	Title string `json:"-"`
 	// IfUnexplained is appended to Cause unless the ranking finds an explanation, such as ". Ruled out: ACLs".

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
@@ -78,8 +80,40 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		for _, c := range changes {
 			fmt.Fprintf(o.streams.Err, "effective: %s\n", c)
 		}
+		if len(r.Fixed) == 0 {
+			fmt.Fprintln(o.streams.Err, "--fix changed nothing")
+		}
+		for _, t := range r.Files {
+			fmt.Fprint(o.streams.Err, describeLeft(t.Name, r.Remaining))
+		}
 	}
 	return r.Files, nil
+}
+
+// describeLeft lists the lines of a file's warnings and errors that --fix has left, by reason. It returns "" if there are none.
+func describeLeft(file string, remaining []finding.Finding) string {
+	count, lines := 0, map[fix.Reason][]string{}
+	for _, f := range remaining {
+		if f.Subject.File != file || f.Severity == finding.Info {
+			continue
+		}
+		count++
+		if reason, line := fix.WhyLeft(&f), strconv.Itoa(f.Subject.Line); !slices.Contains(lines[reason], line) {
+			lines[reason] = append(lines[reason], line)
+		}
+	}
+	if count == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("%s: left for you: %d\n", file, count)
+	for _, reason := range slices.Sorted(maps.Keys(lines)) {
+		noun := "line"
+		if len(lines[reason]) > 1 {
+			noun = "lines"
+		}
+		text += fmt.Sprintf("  %s %s: %s\n", noun, strings.Join(lines[reason], ", "), reason)
+	}
+	return text
 }
 
 func (o *checkRun) settingChanges(before, after []fix.File) []string {
