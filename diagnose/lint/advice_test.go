@@ -33,7 +33,8 @@ func TestOneMistakeGivesOneFix(t *testing.T) {
 	const switchOn = "Set a->b.sync.group.offsets.enabled = true and restart MirrorMaker 2. This fix assumes that your consumer groups run on a. Leave group offset sync disabled for b->a."
 	const source = "connector.class = MirrorSource\nsource.cluster.alias = a\nsource.cluster.bootstrap.servers = a:9092\n" +
 		"target.cluster.bootstrap.servers = b:9092\nkey.converter = ByteArrayConverter\nvalue.converter = ByteArrayConverter\n"
-	const move = "Move it to the MirrorCheckpointConnector, as sync.group.offsets.enabled."
+	const move = "Move it to the MirrorCheckpointConnector, as sync.group.offsets.enabled. " +
+		"These files have no such connector; if you run none, remove the line."
 	for text, want := range map[string]string{
 		oneWay + "sync.group.offests.enabled = true":           "5 misspelt-key: Use sync.group.offsets.enabled instead of sync.group.offests.enabled.",
 		twoWay + "sync.group.offests.enabled = true":           "6 misspelt-key: Remove the line. " + switchOn,
@@ -114,7 +115,7 @@ func TestAdviceMakesNothingWorse(t *testing.T) {
 			slug: "wrong-prefix", want: "4:error", text: "Use source.cluster.bootstrap.servers"},
 		{name: "and its effect", file: connector + "source.bootstrap.servers = a:1", slug: "bootstrap-servers-missing"},
 		{name: "a key that only works for one flow", file: oneFlow + "b->a.enabled = true\ntransforms.r.regex = x",
-			slug: "wrong-prefix", want: "6:warning", text: "Use SOURCE->TARGET.transforms.r.regex instead"},
+			slug: "wrong-prefix", want: "6:warning", text: "Use a->b.transforms.r.regex or b->a.transforms.r.regex instead"},
 		{name: "an alias in capitals", file: strings.Replace(unequal, "b.boot", "B.boot", 1),
 			slug: "unknown-alias-in-flow", want: "3:error", text: "Use b.bootstrap.servers"},
 		{name: "a misspelt alias key", file: connector + "target.cluster.alais = b",

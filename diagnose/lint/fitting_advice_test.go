@@ -42,9 +42,10 @@ func severitiesAndAdvice(slug finding.Slug, texts ...string) (said []string) {
 	return said
 }
 
-func TestAdviceFitsTheFile(t *testing.T) {
+func TestAdviceUsesWhatTheFileSays(t *testing.T) {
 	const twoWay = flowFromAToB + "b->a.enabled = true\n"
 	const misspeltSync = "      sourceConnector: {config: {sync.group.offset.enabled: true}}\n"
+	const checkpointsOnSource = "      sourceConnector: {config: {emit.checkpoints.enabled: true}}\n"
 	for _, c := range []struct {
 		text string
 		slug finding.Slug
@@ -67,6 +68,12 @@ func TestAdviceFitsTheFile(t *testing.T) {
 		{flowFromAToB, slugs.GroupOffsetSyncDisabled, finding.RecordsOnlyAdvice("a->b")},
 		{mirrorOfAToB + misspeltSync + syncingCheckpoints, slugs.MisspeltKey, "warning: Remove the line; the MirrorCheckpointConnector already has"},
 		{mirrorOfAToB + misspeltSync + "      checkpointConnector: {}", slugs.MisspeltKey, "error: Move it to the MirrorCheckpointConnector, as"},
+		{twoWay + "sync.group.offsets.enabled = true", slugs.TwoWayGroupSync, "run on a, set b->a.sync.group.offsets.enabled = false."},
+		{flowFromAToB + "groups.blacklist =\ngroups.exclude = x", slugs.RemovedKey, "Remove the line; it has no effect."},
+		{flowFromAToB + "b.bootstrap.servers = [MY_HOST]", slugs.BootstrapPortMissing, "Replace [MY_HOST] with the HOST:PORT"},
+		{mirrorOfAToB + bothConnectors + "  config: {group.id: x}", slugs.StrimziUnknownField, "under the config of the target cluster"},
+		{mirrorOfAToB + checkpointsOnSource, slugs.KeyOnWrongConnector, "These files have no such connector"},
+		{mirrorOfAToB + checkpointsOnSource + syncingCheckpoints, slugs.KeyOnWrongConnector, "info: Remove the line"},
 		{mirrorOfAToB + bothConnectors + "      target.enabled: true", slugs.StrimziUnknownField, "Remove the field."},
 		{mirrorOfAToB + bothConnectors + "      refresh.groups.enabled: true", slugs.StrimziUnknownField, "under checkpointConnector.config."},
 	} {
@@ -92,7 +99,7 @@ func TestFlowThatReplicatesNothing(t *testing.T) {
 		"a mirror with only checkpoints":         {[]string{mirrorOfAToB + syncingCheckpoints}, "warning"},
 		"its source in another resource":         {[]string{mirrorOfAToB + syncingCheckpoints, mirrorOfAToB + "      sourceConnector: {}\n"}, ""},
 		"heartbeats for the opposite flow":       {[]string{mirrorOfAToB + bothConnectors + heartbeatsBack}, ""},
-		"one connector of several":               {[]string{connector("Checkpoint")}, "info"},
+		"one connector of several":               {[]string{connector("Checkpoint")}, ""},
 		"every connector but the source":         {[]string{connector("Checkpoint"), connector("Heartbeat")}, "warning"},
 		"the only flow is disabled":              {[]string{"clusters = a, b\n" + addressesOfAB + "a->b.enabled = false"}, "warning"},
 		"a disabled flow beside an enabled flow": {[]string{flowFromAToB + "b->a.enabled = false"}, ""},
@@ -105,5 +112,15 @@ func TestFlowThatReplicatesNothing(t *testing.T) {
 	said := severitiesAndAdvice(slugs.GroupTopicFilteredOut, flowFromAToB+"topics.exclude = .*")
 	if len(said) != 1 || !strings.HasPrefix(said[0], "warning: Remove the line") {
 		t.Errorf("all topics excluded: %q", said)
+	}
+}
+
+func TestSameServiceNameInOppositeSitesIsNoCollision(t *testing.T) {
+	for address, want := range map[string]int{"kafka.prod.svc:9092": 0, "kafka.example.com:9092": len(workerIdentityKeys)} {
+		there := strings.Replace(mirrorOfAToB+bothConnectors, "b:9092", address, 1)
+		back := strings.NewReplacer("name: m", "name: back", "r: a", "r: b", "r: b", "r: a", "alias: a", "alias: b", "alias: b", "alias: a").Replace(there)
+		if got := severitiesAndAdvice(slugs.WorkerGroupCollision, there, back); len(got) != want {
+			t.Errorf("%s: got %q, want %d findings", address, got, want)
+		}
 	}
 }

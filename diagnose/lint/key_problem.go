@@ -90,6 +90,8 @@ func (p ineffectiveKey) fixes() []remedy {
 		advice = "Remove the line; the " + ownerOf(p.definition).String() + " already has the value."
 	case p.replacement != "" && harm != "":
 		advice = "Remove the line. Where this value takes effect, " + harm + "."
+	case p.fault == oldNameBesideNew && p.value == "":
+		advice = "Remove the line; it has no effect."
 	case p.isFactorOfCluster():
 		return p.clusterFactorFix()
 	case p.fault == flowPrefixOnValidKey:
@@ -117,10 +119,14 @@ func (p ineffectiveKey) moveFix() []remedy {
 	key := cmp.Or(p.similar, p.key)
 	value := cmp.Or(p.newValue, p.value)
 	addition := change{kind: addKey, key: key, value: value, place: "in the configuration of " + p.belongsTo.String()}
-	if flows := p.setup.files.runningFlowsAt(p.at); len(flows) == 1 && flows[0].HasComponent(p.belongsTo) {
+	flows := p.setup.files.runningFlowsAt(p.at)
+	if len(flows) == 1 && flows[0].HasComponent(p.belongsTo) {
 		addition = flows[0].newSettingOf(p.belongsTo, key, value)
 	}
 	fix := p.setup.fixBy(removal(p.at), "Move it to the %s, as %s.", p.belongsTo, key)
+	if len(flows) == 1 && !flows[0].HasComponent(p.belongsTo) {
+		fix[0].text += " These files have no such connector; if you run none, remove the line."
+	}
 	if p.newValue != "" {
 		fix[0].text += " That has another unit, so set it to " + p.newValue + "."
 	}
@@ -163,7 +169,7 @@ func (p ineffectiveKey) isIdle() bool {
 	return false
 }
 
-// isRepeatedOnOwner reports whether the right connector is given the same value, as when all share one configuration.
+// isRepeatedOnOwner reports whether the right connector has the same value: by default, or because all share one configuration.
 func (p ineffectiveKey) isRepeatedOnOwner() bool {
 	if p.fault != keyOnWrongConnector || p.belongsTo == 0 {
 		return false
@@ -173,7 +179,7 @@ func (p ineffectiveKey) isRepeatedOnOwner() bool {
 		return false
 	}
 	onOwner, isSet := flows[0].ExplicitSetting(p.belongsTo, p.name)
-	return isSet && strings.TrimSpace(onOwner.Value) == strings.TrimSpace(p.value)
+	return isSet && strings.TrimSpace(onOwner.Value) == strings.TrimSpace(p.value) || flows[0].runsWith(p.name, p.value)
 }
 
 // replacementKey returns the replacement as it has to be written, with its flow or cluster prefix.

@@ -22,6 +22,9 @@ func findMissingSourceConnector(f *flow) problems {
 	if sendsOnlyHeartbeats && (s.isOnConnect() || slices.ContainsFunc(f.reverseFlows(), (*flow).hasSourceConnector)) {
 		return nil
 	}
+	if isOneOfSeveralFiles := s.isOnConnect() && !s.hasSourceConnector() && !f.HasComponent(conf.HeartbeatConnector); isOneOfSeveralFiles {
+		return nil
+	}
 	found := problems{missingSourceConnector{flow: f, sendsOnlyHeartbeats: sendsOnlyHeartbeats}}
 	if s.version.Lacks(mm2.GroupOffsetSync) && !sendsOnlyHeartbeats {
 		found = append(found, groupOffsetSyncUnsupported{f})
@@ -30,6 +33,10 @@ func findMissingSourceConnector(f *flow) problems {
 }
 
 func (f *flow) hasSourceConnector() bool { return f.HasComponent(conf.SourceConnector) }
+
+func (s *setup) hasSourceConnector() bool {
+	return slices.ContainsFunc(s.flows, (*flow).hasSourceConnector)
+}
 
 // mayHaveSourceElsewhere reports whether another resource has the flow's source connector, or a connector that lacks a
 // checkpoint connector may be it under other aliases. findDisagreeingAliases reports the latter.
@@ -47,14 +54,10 @@ type missingSourceConnector struct {
 func (p missingSourceConnector) describe() draft {
 	f, s := p.flow, p.flow.setup
 	d := draft{slug: slugs.FlowNotEnabled, severity: finding.Warning, flow: f.Name(), consequence: "Nothing is replicated for " + f.Name() + "."}
-	isAnotherReplicating := slices.ContainsFunc(s.flows, (*flow).hasSourceConnector)
 	if s.isOnConnect() {
 		d.at = f.location()
 		d.cause = "Among the connectors provided, " + f.Name() + " has no MirrorSourceConnector, which replicates the records."
 		d.fixes = s.textOnlyFix("Add a MirrorSourceConnector for %s, or pass its file in the same run.", f.Name())
-		if !isAnotherReplicating && !f.HasComponent(conf.HeartbeatConnector) {
-			d.severity = finding.Info // the user may have passed just one of several files
-		}
 		return d
 	}
 	d.at = f.at[wholeMirror].withKey("sourceConnector")
@@ -67,7 +70,7 @@ func (p missingSourceConnector) describe() draft {
 	case p.sendsOnlyHeartbeats && !namesTopics:
 		d.severity = finding.Info // probably the heartbeats for a flow in another resource
 	case !p.sendsOnlyHeartbeats:
-		d.severity = warningIf(isAnotherReplicating)
+		d.severity = warningIf(s.hasSourceConnector())
 	}
 	return d
 }

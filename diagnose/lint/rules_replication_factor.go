@@ -303,8 +303,12 @@ func (p defaultStorageFactors) describe() draft {
 		}
 		fix.changes, written = append(fix.changes, c), append(written, c.key)
 	}
-	fix.text = fmt.Sprintf("For the worker, set each of these to 1: %s. Do this only if %s has fewer than "+
-		"3 brokers; the configuration does not show how many it has.", strings.Join(written, ", "), f.Target)
+	place := "For the worker"
+	if f.setup.mode == mm2.ModeStrimzi {
+		place = "Under the config of the cluster " + f.Target
+	}
+	fix.text = fmt.Sprintf("%s, set each of these to 1: %s. Do this only if %s has fewer than "+
+		"3 brokers; the configuration does not show how many it has.", place, strings.Join(written, ", "), f.Target)
 	return draft{
 		slug:     slugs.ReplicationFactorDefault,
 		severity: finding.Warning,

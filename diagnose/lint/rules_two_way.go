@@ -54,8 +54,11 @@ func (p twoWayGroupSync) describe() draft {
 		at, other = other, at
 	}
 	key := cmp.Or(p.second.providerKeys()[mm2.KeySyncGroupOffsetsEnabled], mm2.KeySyncGroupOffsetsEnabled)
-	if p.second.setup.mode == mm2.ModeDedicated {
-		key = "STANDBY->ACTIVE." + key // without a prefix, it would stop both directions
+	turnOff := func(f *flow) string {
+		if f.setup.mode == mm2.ModeDedicated {
+			return f.Name() + "." + key + " = false" // without a prefix, it would stop both directions
+		}
+		return key + " = false for " + f.Name()
 	}
 	return draft{
 		slug:           slugs.TwoWayGroupSync,
@@ -68,8 +71,8 @@ func (p twoWayGroupSync) describe() draft {
 			"(KAFKA-18995, open), so the flow into the cluster where a group runs commits translations of older offsets.",
 			p.first.Name(), p.second.Name()),
 		consequence: "A group that is briefly inactive can be rewound on the cluster where it runs.",
-		fixes: p.second.setup.textOnlyFix("Sync group offsets in one direction only: set %s = false on the flow into the "+
-			"active cluster, until the groups have failed over.", key),
+		fixes: p.second.setup.textOnlyFix("Sync group offsets in one direction only. While the groups run on %s, set %s. "+
+			"While they run on %s, set %s instead.", p.first.Source, turnOff(p.second), p.second.Source, turnOff(p.first)),
 	}
 }
 

@@ -205,7 +205,7 @@ func findResourceWorkerCollisions(all *fileSet) (found problems) {
 			id, own := use{key, e.Value, address, namespaceOf(address, f.StrimziMirror)}, f.newSetting(conf.Worker, key, e)
 			if other, isTaken := firstUser[id]; !isTaken {
 				firstUser[id] = own
-			} else if !isSameResource(other.flow.StrimziMirror, f.StrimziMirror) {
+			} else if !isSameResource(other.flow.StrimziMirror, f.StrimziMirror) && !areInOppositeSites(other.flow, f, address) {
 				found = append(found, resourceWorkerCollision{own: own, other: other})
 			}
 		}
@@ -215,6 +215,15 @@ func findResourceWorkerCollisions(all *fileSet) (found problems) {
 
 func isSameResource(a, b *conf.StrimziMirror) bool {
 	return a.Name == b.Name && a.Namespace == b.Namespace
+}
+
+// areInOppositeSites reports whether two resources replicate in opposite directions, each into the Kafka cluster behind
+// a service name of its own Kubernetes cluster. The same address then stands for two different clusters.
+func areInOppositeSites(a, b *flow, address string) bool {
+	host, _, _ := strings.Cut(address, ":")
+	isServiceName := !strings.Contains(host, ".") || strings.Contains(host+".", ".svc.")
+	areOpposite := a.Source == b.Target && a.Target == b.Source
+	return isServiceName && areOpposite && a.StrimziMirror.ConnectClusterAlias != b.StrimziMirror.ConnectClusterAlias
 }
 
 // namespaceOf returns the resource's namespace if address is an unqualified Kubernetes service name, else "".

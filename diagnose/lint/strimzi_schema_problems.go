@@ -156,6 +156,10 @@ func (p unknownField) guessIntent() (hint string, fixes []remedy) {
 		return "Did you mean " + similar + "?", p.renameFix(similar, isUnambiguous(name, similar, p.known))
 	case name == "pause":
 		return "", s.textOnlyFix("Set state: paused.")
+	case name == "config" && p.path == "spec.":
+		return "Worker settings belong to the target cluster.", s.textOnlyFix("Move these settings under the config of the target cluster.")
+	case name == "config" && slices.Contains(p.known, "sourceConnector"):
+		return "Each connector has its own config.", s.textOnlyFix("Move these settings under sourceConnector.config or checkpointConnector.config.")
 	case name == "trustedCertificates":
 		return "It belongs under tls.", s.textOnlyFix("Move %s under tls.", name)
 	case strings.Contains(name, "."):

@@ -49,6 +49,7 @@ const (
 	wrongAliasSeparator
 	invalidPort
 	missingPort
+	wordInPlaceOfAddress
 	notAnAddress
 
 	// Patterns.

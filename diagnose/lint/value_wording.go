@@ -231,6 +231,12 @@ var valueWordings = map[valueFault]valueWording{
 		cause:    `"{element}" has no port; Kafka clients do not start with it.`,
 		advice:   "Use {element}:9092, or the port of the listener.",
 	},
+	wordInPlaceOfAddress: {
+		slug:     slugs.BootstrapPortMissing,
+		severity: finding.Error,
+		cause:    `"{element}" is not an address; Kafka clients do not start with it.`,
+		advice:   "Replace {element} with the HOST:PORT of a broker.",
+	},
 	notAnAddress: {
 		slug:     slugs.MalformedValue,
 		severity: finding.Error,

@@ -130,6 +130,8 @@ func (v value) checkAddresses() (found problems) {
 			return append(found, v.invalid(invalidPort, facts)...)
 		case upperCasePlaceholder.MatchString(address):
 			return append(found, placeholder{at: v.at})
+		case upperCasePlaceholder.MatchString(strings.Trim(address, "[]")):
+			return append(found, v.invalid(wordInPlaceOfAddress, facts)...)
 		case !strings.ContainsAny(address, ": \t;/"):
 			return append(found, v.invalid(missingPort, facts)...)
 		default:
