@@ -80,12 +80,14 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		for _, c := range changes {
 			fmt.Fprintf(o.streams.Err, "effective: %s\n", c)
 		}
-		if len(r.Fixed) == 0 {
-			fmt.Fprintln(o.streams.Err, "--fix changed nothing")
-		}
+		left := ""
 		for _, t := range r.Files {
-			fmt.Fprint(o.streams.Err, describeLeft(t.Name, r.Remaining))
+			left += describeLeft(t.Name, r.Remaining)
 		}
+		if left != "" && len(r.Fixed) == 0 {
+			left = "--fix changed nothing\n" + left
+		}
+		fmt.Fprint(o.streams.Err, left)
 	}
 	return r.Files, nil
 }
