@@ -49,14 +49,17 @@ const (
 	wrongAliasSeparator
 	invalidPort
 	missingPort
+	wordInPlaceOfAddress
 	notAnAddress
 
 	// Patterns.
 	emptyInclude
+	noGroups
 	patternCutByComma
 	invalidPattern
 	commentAsPattern
 	unmatchablePattern
+	illegalCharInPattern
 	quotedPattern
 	globPattern
 )
