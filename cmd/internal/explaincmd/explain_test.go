@@ -39,7 +39,7 @@ func TestExplainFindsWhatIsPasted(t *testing.T) {
 		"Exit status 5.": "exit 5\n",
 		"exit codes":     "exit 0\n",
 		"quiet period":   "quiet period\n\nThe time for which",
-		"unverified":     "unverified\n\nHow sure is it? Nothing shows",
+		"unverified":     "unverified\n\nNothing shows",
 		"712":            "MM2D-712",
 	} {
 		var out strings.Builder
