@@ -26,7 +26,7 @@ func explainDefinitions(s *term.Streams, word string, rows []manual.Definition) 
 func (p *markdownPrinter) definitions(rows []manual.Definition) {
 	for _, row := range rows {
 		p.line("")
-		p.text(row.Section+" (`mm2doctor explain "+row.Guide+"`):", 0)
+		p.text(row.Section+" (`"+guideCommand(row.Guide)+"`):", 0)
 		p.text(row.Text, 2)
 	}
 }

@@ -41,7 +41,7 @@ or a log line; - reads them from standard input.`,
 		},
 	}
 	c.Flags().BoolVar(&list, "list", false, "list all codes, one per line")
-	c.Flags().BoolVar(&full, "full", false, "print the whole page, as Markdown")
+	c.Flags().BoolVar(&full, "full", false, "print the whole page")
 	c.ValidArgsFunction = cmdline.CompleteFrom(func() (out []string) {
 		for _, e := range finding.Codes {
 			out = append(out, e.Code.String()+"\t"+e.Title)
@@ -77,8 +77,7 @@ func explain(s *term.Streams, words string, full bool) error {
 		return showCode(s, page, nil, full)
 	}
 	if guide, ok := manual.Guide(words); ok {
-		_, err := io.WriteString(s.Out, guide)
-		return err
+		return printPage(s, guide)
 	}
 	if exception, ok := manual.Exception(words); ok && len(strings.Fields(words)) == 1 {
 		if exception.Meaning != "" {
@@ -137,8 +136,7 @@ func codeTitles() map[string]string {
 func showCode(s *term.Streams, page string, others []string, full bool) error {
 	switch {
 	case full:
-		_, err := io.WriteString(s.Out, page)
-		return err
+		return printPage(s, page)
 	case len(others) == 0:
 		explainCode(s, page, screenLines)
 	default:
@@ -153,15 +151,14 @@ func showGuide(s *term.Streams, name string, others []string, full bool) error {
 	guide, _ := manual.Guide(name)
 	switch {
 	case full:
-		_, err := io.WriteString(s.Out, guide)
-		return err
+		return printPage(s, guide)
 	case name == manual.TranslateGuideName:
 		fmt.Fprint(s.Out, failoverSummary)
 	default:
 		p := &markdownPrinter{screen: s.OutScreen()}
-		p.line(p.screen.ApplyStyle(term.StyleBold, manual.Heading(guide)))
+		p.text("# "+manual.Heading(guide), 0)
 		p.text(manual.FirstParagraph(guide), 0)
-		fmt.Fprintf(s.Out, "%s\nFull guide:  mm2doctor explain %s\n", p.String(), name)
+		fmt.Fprintf(s.Out, "%s\nFull guide:  %s\n", p.String(), guideCommand(name))
 	}
 	printOtherPages(s, others)
 	return nil
@@ -173,10 +170,10 @@ func printOtherPages(s *term.Streams, names []string) {
 		return
 	}
 	p, titles := &markdownPrinter{screen: s.OutScreen()}, codeTitles()
-	p.line("No match?  mm2doctor diagnose mm2.properties --group GROUP  finds the cause. See:")
+	p.line("No match?  mm2doctor diagnose mm2.properties --group GROUP  finds the cause. Or:")
 	for _, name := range names[:min(maxOtherPages, len(names))] {
 		if guide, ok := manual.Guide(name); ok {
-			titles[name] = manual.Heading(guide)
+			titles[name] = strings.ReplaceAll(manual.Heading(guide), "`", "")
 		}
 		p.hangingIndent(fmt.Sprintf("  %-8s  ", name), titles[name])
 	}
@@ -184,28 +181,33 @@ func printOtherPages(s *term.Streams, names []string) {
 }
 
 func explainGlossaryTerm(s *term.Streams, word, text string, full bool) error {
+	page, isGuide := manual.Guide(word)
 	if full {
-		page, _ := manual.Guide("glossary")
-		_, err := io.WriteString(s.Out, page)
-		return err
+		if !isGuide {
+			page, _ = manual.Guide("glossary")
+		}
+		return printPage(s, page)
 	}
 	p := &markdownPrinter{screen: s.OutScreen()}
 	p.text(text, 0)
 	p.definitions(manual.Definitions(word))
 	fmt.Fprintf(s.Out, "%s\n\n%s\nAll terms:  mm2doctor explain glossary\n", p.screen.ApplyStyle(term.StyleBold, strings.ToLower(word)), p.String())
+	if isGuide {
+		fmt.Fprintln(s.Out, "Full guide: "+guideCommand(strings.ToLower(word)))
+	}
 	return nil
 }
 
 const failoverSummary = `Failover, failback, migration: where does each consumer group resume?
 
-  mm2doctor translate mm2.properties                 show the plan; writes nothing
-  mm2doctor translate mm2.properties --apply         confirm, then set the offsets
-  mm2doctor translate mm2.properties --reverse       failback
+  mm2doctor translate mm2.properties             show the plan; writes nothing
+  mm2doctor translate mm2.properties --apply     confirm, then set the offsets
+  mm2doctor translate mm2.properties --reverse   failback
 
 If the source is lost for good:
 
   mm2doctor cutover run failover mm2.properties --source-lost --state FILE
-  mm2doctor translate mm2.properties --source-lost --apply   without a state file
+  mm2doctor translate mm2.properties --source-lost --apply  without a state file
 
 Step by step:     mm2doctor explain failover, or mm2doctor explain translate
 All the rules:    mm2doctor explain translate-reference
@@ -227,7 +229,7 @@ func explainCode(s *term.Streams, text string, most int) {
 	if c := firstCommand(manual.MarkdownSection(text, "Confirm by hand")); c == "" {
 		below.lines = nil
 	} else {
-		below.block("```\n"+c, 0)
+		below.text("```\n"+c+"\n```", 0)
 	}
 	below.line("")
 	below.line("Causes and other explanations:  mm2doctor explain " + strings.TrimPrefix(code, "MM2D-") + " --full")
@@ -243,7 +245,8 @@ func explainCode(s *term.Streams, text string, most int) {
 // firstCommand returns the first shell command, with its continuation lines, in the first code block of a Markdown
 // section.
 func firstCommand(section string) string {
-	_, rest, _ := strings.Cut(section, "```\n")
+	_, rest, _ := strings.Cut(section, "```")
+	_, rest, _ = strings.Cut(rest, "\n") // the fence may name a language
 	body, _, _ := strings.Cut(rest, "```")
 	var out []string
 	for l := range strings.Lines(body) {

@@ -1,114 +1,148 @@
 package explaincmd
 
 import (
+	"strconv"
 	"strings"
+
+	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/extension"
+	tableast "github.com/yuin/goldmark/extension/ast"
+	"github.com/yuin/goldmark/parser"
+	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/util"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// markdownPrinter collects lines of plain text for a terminal, converted from Markdown.
-type markdownPrinter struct {
-	screen term.Screen
-	lines  []string
+// textBlock is a heading, paragraph, list item, table or code block, laid out for the screen.
+type textBlock struct {
+	lines []string
+	// isAttached is set if no empty line goes before the block: it follows a heading, or continues a list.
+	isAttached bool
 }
 
-func (p *markdownPrinter) String() string { return strings.Join(p.lines, "\n") + "\n" }
+// converter turns one Markdown text into plain text.
+type converter struct {
+	screen     term.Screen
+	source     []byte
+	blocks     []textBlock
+	attachNext bool
+	namedPages map[string]bool // the pages whose command the current section has already given
+}
 
-func (p *markdownPrinter) line(text string) { p.lines = append(p.lines, text) }
+// convertMarkdown puts headings at the left edge, and indents all other blocks.
+func convertMarkdown(screen term.Screen, markdown string, indent int) []textBlock {
+	c := &converter{screen: screen, source: []byte(markdown), namedPages: map[string]bool{}}
+	document := parser.NewParser(
+		parser.WithBlockParsers(parser.DefaultBlockParsers()...),
+		parser.WithInlineParsers(parser.DefaultInlineParsers()...),
+		parser.WithParagraphTransformers(parser.DefaultParagraphTransformers()...),
+		parser.WithParagraphTransformers(util.Prioritized(extension.NewTableParagraphTransformer(), 200)),
+		parser.WithASTTransformers(util.Prioritized(extension.NewTableASTTransformer(), 0)),
+	).Parse(text.NewReader(c.source))
+	c.addChildren(document, spaces(indent))
+	return c.blocks
+}
 
-// terminalRows returns how many rows the collected lines take on the screen, where long lines wrap.
-func (p *markdownPrinter) terminalRows() int {
-	n := 0
-	for _, l := range p.lines {
-		n += 1 + max(0, term.DisplayWidth(l)-1)/p.screen.TextWidth()
+func (c *converter) add(lines ...string) {
+	c.blocks = append(c.blocks, textBlock{lines: lines, isAttached: c.attachNext})
+	c.attachNext = false
+}
+
+// addChildren begins the first block with head, such as the number of a list item, and indents the rest as far.
+func (c *converter) addChildren(parent ast.Node, head string) {
+	for node := parent.FirstChild(); node != nil; node = node.NextSibling() {
+		c.addBlock(node, head)
+		head = spaces(len(head))
 	}
-	return n
 }
 
-// excerpt adds as many whole blocks of the Markdown as fit in a limited number of terminal rows; the parameter most is
-// that limit. If even the first block is too long, it is cut off.
-func (p *markdownPrinter) excerpt(markdown string, indent, most int) {
-	room := p.terminalRows() + most
-	for i, b := range splitBlocks(markdown) {
-		before := len(p.lines)
-		p.block(b, indent)
-		if p.terminalRows() <= room {
-			continue
+// addBlock leaves out rules and HTML blocks, such as comments and anchors.
+func (c *converter) addBlock(node ast.Node, head string) {
+	switch node := node.(type) {
+	case *ast.Heading:
+		clear(c.namedPages)
+		c.attachNext = false
+		c.add(c.bold(wrap(c.screen, "", c.inlineText(node)))...)
+		c.attachNext = node.Level > 1
+	case *ast.Paragraph, *ast.TextBlock:
+		c.add(wrap(c.screen, head, c.inlineText(node))...)
+	case *ast.FencedCodeBlock, *ast.CodeBlock:
+		c.addCode(string(node.Lines().Value(c.source)), len(head)+2)
+	case *ast.List:
+		c.addList(node, spaces(len(head)))
+	case *ast.Blockquote:
+		c.addChildren(node, head+"  ")
+	case *tableast.Table:
+		c.addTable(node, len(head))
+	}
+}
+
+func (c *converter) addList(list *ast.List, indent string) {
+	number := list.Start
+	_, isNested := list.Parent().(*ast.ListItem)
+	for item := list.FirstChild(); item != nil; item = item.NextSibling() {
+		mark := "- "
+		if list.IsOrdered() {
+			mark = strconv.Itoa(number) + ". "
 		}
-		if i > 0 {
-			p.lines = p.lines[:before]
-			return
+		if list.IsTight && (isNested || item != list.FirstChild()) {
+			c.attachNext = true
 		}
-		for p.terminalRows() > room {
-			p.lines = p.lines[:len(p.lines)-1]
+		c.addChildren(item, indent+mark)
+		number++
+	}
+}
+
+var hereDocument = lazy.MustCompile(`<< ?['"]?[A-Z]+\b`)
+
+// addCode never wraps a line, so that it can be pasted.
+func (c *converter) addCode(code string, indent int) {
+	if hereDocument.MatchString(code) { // the shell would not recognize its indented end
+		indent = 0
+	}
+	var lines []string
+	for line := range strings.Lines(c.printable(code)) {
+		lines = append(lines, strings.TrimRight(spaces(indent)+line, " \n"))
+	}
+	c.add(lines...)
+}
+
+func (c *converter) bold(lines []string) []string {
+	for i, line := range lines {
+		words := strings.TrimLeft(line, " ")
+		lines[i] = line[:len(line)-len(words)] + c.screen.ApplyStyle(term.StyleBold, words)
+	}
+	return lines
+}
+
+// asciiSymbols replaces the symbols in the manual's screens and diagrams by characters of the same width.
+var asciiSymbols = strings.NewReplacer("✔", "+", "✖", "x", "†", "*", "×", "x", "─", "-", "│", "|", "├", "+", "└", "+")
+
+func (c *converter) printable(text string) string {
+	if !c.screen.Unicode {
+		text = asciiSymbols.Replace(text)
+	}
+	return c.screen.SanitizeLines(text)
+}
+
+const noBreakSpace = "\u00a0"
+
+// wrap lays out sanitized text behind head. It breaks at a no-break space only if the words would not fit on any line.
+func wrap(screen term.Screen, head, text string) (lines []string) {
+	width := screen.TextWidth() - term.DisplayWidth(head)
+	words := strings.Split(text, " ")
+	for i, word := range words {
+		if term.DisplayWidth(word) > width {
+			words[i] = strings.ReplaceAll(word, noBreakSpace, " ")
 		}
-		return
 	}
+	for _, line := range term.WrapText(strings.Join(words, " "), width) {
+		lines = append(lines, strings.TrimRight(strings.ReplaceAll(head+line, noBreakSpace, " "), " "))
+		head = spaces(term.DisplayWidth(head))
+	}
+	return lines
 }
 
-func (p *markdownPrinter) text(markdown string, indent int) {
-	for _, b := range splitBlocks(markdown) {
-		p.block(b, indent)
-	}
-}
-
-// splitBlocks splits Markdown into paragraphs, list items and fenced code blocks. A code block keeps its opening fence.
-func splitBlocks(markdown string) []string {
-	var out []string
-	fenced, open := false, false
-	for l := range strings.Lines(markdown) {
-		l = strings.TrimRight(l, "\n")
-		bare := strings.TrimSpace(l)
-		switch {
-		case strings.HasPrefix(bare, "```"):
-			if fenced = !fenced; fenced {
-				out = append(out, "```")
-			}
-			open = false
-		case fenced:
-			out[len(out)-1] += "\n" + l
-		case bare == "":
-			open = false
-		case open && !isListItem(bare):
-			out[len(out)-1] += " " + bare
-		default:
-			out, open = append(out, strings.Repeat(" ", len(l)-len(strings.TrimLeft(l, " ")))+bare), true
-		}
-	}
-	return out
-}
-
-func isListItem(l string) bool {
-	head, _, ok := strings.Cut(l, " ")
-	return ok && (head == "-" || strings.HasSuffix(head, ".") && strings.Trim(head, "0123456789") == ".")
-}
-
-// block adds one paragraph, list item or code block, without its Markdown markup.
-func (p *markdownPrinter) block(b string, indent int) {
-	if code, ok := strings.CutPrefix(b, "```"); ok {
-		for l := range strings.SplitSeq(strings.Trim(code, "\n"), "\n") {
-			p.line(strings.Repeat(" ", indent+2) + p.screen.SanitizeLines(l))
-		}
-		return
-	}
-	bare := strings.TrimLeft(b, " ")
-	head := strings.Repeat(" ", indent+len(b)-len(bare))
-	if isListItem(bare) {
-		mark, rest, _ := strings.Cut(bare, " ")
-		head, bare = head+mark+" ", rest
-	}
-	bare = emphasis.ReplaceAllString(strings.ReplaceAll(bare, "**", ""), "$1$2")
-	p.hangingIndent(head, strings.ReplaceAll(bare, "`", ""))
-}
-
-// emphasis matches Markdown *emphasis*, but not regular expressions such as ".*".
-var emphasis = lazy.MustCompile(`(^|[ (])\*([A-Za-z][^*` + "`" + `]*)\*`)
-
-// hangingIndent adds wrapped text. The first line begins with head, and the others are indented by the same width.
-func (p *markdownPrinter) hangingIndent(head, text string) {
-	for _, l := range term.WrapText(p.screen.Sanitize(text), p.screen.TextWidth()-len(head)) {
-		p.line(head + l)
-		head = strings.Repeat(" ", len(head))
-	}
-}
+func spaces(n int) string { return strings.Repeat(" ", n) }
