@@ -79,3 +79,29 @@ func checkStagesAgree(t *testing.T, screen, verbose string) {
 		}
 	}
 }
+
+func TestDemoTellsTheStoryInThreeScreens(t *testing.T) {
+	t.Parallel()
+	whole, _, hasEnded := strings.Cut(wholeDemoScreen(), "\nThe demo clusters have stopped.")
+	screens := regexp.MustCompile(`\n\d/3 .*\n`).Split(whole, -1)[1:]
+	if len(screens) != 3 || !hasEnded {
+		t.Fatalf("%d screens:\n%s", len(screens), whole)
+	}
+	for i, want := range []struct{ command, content string }{
+		{"diagnose mm2.properties", `(?s)MM2D-301.*no usable offset`},
+		{"diagnose mm2.properties --group app-00", `(?s)Fix +1. set sync.group.offsets.enabled.*checkpoint +3533 +3369.*target commit +none`},
+		{"translate mm2.properties", `(?s)33 offsets to set on b.*Skipped +0, proved`},
+	} {
+		command, output, _ := strings.Cut(screens[i], "\n")
+		fits := strings.Count(output, "\n") <= term.StandardRows && !regexp.MustCompile(`.{81}`).MatchString(output)
+		if command != "$ mm2doctor "+want.command || !fits || !regexp.MustCompile(want.content).MatchString(output) {
+			t.Errorf("screen %d:\n%s", i+1, screens[i])
+		}
+	}
+}
+
+func TestDemoListHasCutover(t *testing.T) {
+	if list := wholeDemoScreen("--list"); !strings.Contains(list, "\ncutover ") {
+		t.Error(list)
+	}
+}

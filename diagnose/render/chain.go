@@ -99,7 +99,9 @@ func (p *printer) printChain(v chainView) {
 	for _, row := range rows {
 		width = max(width, term.DisplayWidth(row.OnSource), term.DisplayWidth(row.OnTarget))
 	}
-	p.Blank()
+	if !p.omits(omitWorkaround) {
+		p.Blank()
+	}
 	p.field("Chain", v.Title)
 	for _, row := range rows {
 		cells := term.PadRight(row.Name, nameWidth) + padLeft(row.OnSource, width+2) + padLeft(row.OnTarget, width+2)

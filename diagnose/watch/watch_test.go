@@ -96,7 +96,7 @@ func (x *trial) expect(path string, texts ...string) {
 func TestChangesAreLoggedOnce(t *testing.T) {
 	t.Parallel()
 	fakekafka.Bubble(t, func(t *testing.T) {
-		check(t, runRounds(t, demo.DefaultScenarioName, func(*trial) {}, func(x *trial) {
+		check(t, runRounds(t, "group-active-on-target", func(*trial) {}, func(x *trial) {
 			x.expect("log", "ERROR MM2D-302 a->b: ", "BROKEN: ", ". If you fail over now, all 7 groups")
 			x.expect("/metrics", `mm2doctor_up{flow="a->b"} 1`, `mm2doctor_findings{flow="a->b",code="MM2D-302",severity="error"} 1`,
 				`mm2doctor_replication_lag_records{flow="a->b",topic="orders"} 0`)

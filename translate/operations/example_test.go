@@ -16,7 +16,7 @@ import (
 // Diagnose two embedded clusters, then plan a failover of some groups.
 func Example() {
 	ctx := context.Background()
-	pair := must(demo.StartScenario(ctx, demo.DefaultScenarioName, false))
+	pair := must(demo.StartScenario(ctx, "group-active-on-target", false))
 	defer pair.Close()
 	s := must(session.Open(ctx, session.Config{Options: input.Options{Files: []string{pair.PropertiesPath}}, Timeout: time.Minute}))
 	defer s.Close()

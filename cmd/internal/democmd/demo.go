@@ -16,7 +16,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosecmd"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
-	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -38,9 +37,10 @@ func New(s *term.Streams) *cobra.Command {
 		Use:   "demo [SCENARIO]",
 		Short: "Diagnose two deliberately broken embedded clusters; needs no Kafka or Java",
 		Long: `Starts two brokers inside this process, loads records written by a real MirrorMaker 2, breaks offset replication in one of
-many ways, and runs diagnose against them over TCP. Without arguments, demo shows one scenario and its translate plan, and
-exits 0 if the problem was detected. demo SCENARIO exits with the exit code of diagnose. --keep skips the diagnosis, keeps
-the clusters running for up to an hour, and prints commands to try on them.
+many ways, and runs diagnose against them over TCP. Without arguments, group offset sync is disabled, and demo shows three
+screens: all groups, the offsets of one group, and the translate plan. It exits 0 if the problem was detected. demo SCENARIO
+exits with the exit code of diagnose. --keep skips the diagnosis, keeps the clusters running for up to an hour, and prints
+commands to try on them.
 
 demo cutover instead moves a wave of consumers between two healthy clusters, and plays their applications.`,
 		Example: "  mm2doctor demo\n  mm2doctor demo --list\n  mm2doctor demo negative-lag --tree\n" +
@@ -81,7 +81,7 @@ demo cutover instead moves a wave of consumers between two healthy clusters, and
 	f.BoolP("verbose", "v", false, "as for diagnose")
 	f.BoolP("quiet", "q", false, "as for diagnose")
 	c.ValidArgsFunction = cmdline.CompleteFrom(func() (out []string) {
-		for _, s := range demo.Scenarios() {
+		for _, s := range listedDemos() {
 			out = append(out, s.Name+"\t"+s.Title)
 		}
 		return out
@@ -103,9 +103,8 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 		if len(o.Args) > 0 {
 			o.streams.Notef("%s has no effect on --list, which prints only text", o.Args[0])
 		}
-		for _, s := range demo.Scenarios() {
-			code := cmp.Or(s.ExpectedFindingCode, "-")
-			fmt.Fprintf(o.streams.Out, "%-30s %-9s %s\n", s.Name, code, s.Title)
+		for _, s := range listedDemos() {
+			fmt.Fprintf(o.streams.Out, "%-30s %-9s %s\n", s.Name, cmp.Or(s.ExpectedFindingCode, "-"), s.Title)
 		}
 		return nil
 	}
@@ -115,8 +114,8 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	name := cmp.Or(o.Name, demo.DefaultScenarioName)
 	s, ok := demo.FindScenario(name)
 	if !ok {
-		known := []string{"cutover"}
-		for _, s := range demo.Scenarios() {
+		var known []string
+		for _, s := range listedDemos() {
 			known = append(known, s.Name)
 		}
 		return problem.Usagef("unknown scenario %q; see mm2doctor demo --list. %s", name, cmdline.SuggestName("scenario", known, name))
@@ -133,45 +132,61 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	if err := os.Chdir(filepath.Dir(p.PropertiesPath)); err != nil {
 		return problem.Wrap(problem.Incomplete, err)
 	}
-	args := append([]string{filepath.Base(p.PropertiesPath)}, s.DiagnoseArgs(o.Fixed)...)
-	symptom := s.Symptom
+	file, symptom := filepath.Base(p.PropertiesPath), s.Symptom
 	if o.Fixed {
 		symptom = cmp.Or(s.Cure, "after the fix")
 	}
 	o.say("demo " + s.Name + ": " + symptom)
-	fmt.Fprintln(o.streams.Err, "$ mm2doctor diagnose", strings.Join(args, " "))
-	recognised := false
-	c := diagnosecmd.New(o.streams, func(ctx context.Context, d *diagnosing.Options) error {
-		d.ConfirmAfter = 100 * time.Millisecond
-		if o.Name != "" {
-			return diagnosecmd.Run(ctx, d)
-		}
-		r, outs, _, err := diagnosecmd.BuildReport(ctx, d) // the demo's exit code shows only whether the fault was detected
-		if err != nil {
-			return err
-		}
-		recognised = len(r.Findings) > 0 && r.Findings[0].CodeText == s.ExpectedFindingCode
-		return d.Print(r, outs, -1)
-	})
-	c.SilenceErrors, c.SilenceUsage = true, true
-	c.SetArgs(append(args, o.Args...))
-	if err := c.ExecuteContext(ctx); err != nil {
-		return err
+	if o.Name == "" && len(o.Args) == 0 {
+		return o.tellStory(ctx, s, file)
 	}
-	if o.Name == "" && !recognised && !o.Fixed {
-		return problem.Errorf(problem.CheckFailed, "the demo's problem (%s) was not detected", s.ExpectedFindingCode)
+	return o.diagnose(ctx, s, file)
+}
+
+// listedDemos returns everything that demo takes as its argument.
+func listedDemos() []demo.Scenario {
+	return append(demo.Scenarios(), demo.Scenario{Name: cutoverDemoName, Title: "A wave of consumers moves between two healthy clusters"})
+}
+
+// diagnose shows the scenario in one report, with the user's output flags.
+func (o *demoOptions) diagnose(ctx context.Context, s demo.Scenario, file string) error {
+	args := append([]string{file}, s.DiagnoseArgs(o.Fixed)...)
+	fmt.Fprintln(o.streams.Err, "$ mm2doctor diagnose", strings.Join(args, " "))
+	c := o.diagnoseCommand(diagnosecmd.Run)
+	if o.Name == "" {
+		c = o.detectingCommand(s)
+	}
+	if err := execute(ctx, c, append(args, o.Args...)); err != nil {
+		return err
 	}
 	if o.Name == healthyScenario && len(o.Args) == 0 {
 		fmt.Fprintln(o.streams.Err, "\nTo see these groups move to b: mm2doctor demo cutover")
 	}
-	if o.Name != "" || len(o.Args) > 0 {
-		return nil
-	}
-	if err := o.translate(ctx, filepath.Base(p.PropertiesPath)); err != nil {
-		return err
-	}
-	fmt.Fprintln(o.streams.Err, "\nThe demo clusters have stopped.\nTo try the commands yourself: mm2doctor demo --keep")
 	return nil
+}
+
+func (o *demoOptions) diagnoseCommand(run func(context.Context, *diagnosing.Options) error) *cobra.Command {
+	return diagnosecmd.New(o.streams, func(ctx context.Context, d *diagnosing.Options) error {
+		d.ConfirmAfter = 100 * time.Millisecond
+		return run(ctx, d)
+	})
+}
+
+// detectingCommand returns a diagnose command that fails only if it does not find the scenario's fault.
+func (o *demoOptions) detectingCommand(s demo.Scenario) *cobra.Command {
+	return o.diagnoseCommand(func(ctx context.Context, d *diagnosing.Options) error {
+		r, outs, _, err := diagnosecmd.BuildReport(ctx, d)
+		if err != nil {
+			return err
+		}
+		if err := d.Print(r, outs, -1); err != nil {
+			return err
+		}
+		if isDetected := len(r.Findings) > 0 && r.Findings[0].CodeText == s.ExpectedFindingCode; !isDetected && !o.Fixed {
+			return problem.Errorf(problem.CheckFailed, "the demo's problem (%s) was not detected", s.ExpectedFindingCode)
+		}
+		return nil
+	})
 }
 
 func startClusters(ctx context.Context, scenario string, isFixed bool) (*demo.ClusterPair, error) {
@@ -193,14 +208,13 @@ func (o *demoOptions) say(text string) {
 	fmt.Fprint(o.streams.Err, p.String())
 }
 
-// translate runs the translate command on the demo clusters to show where consumers would resume after a failover.
-func (o *demoOptions) translate(ctx context.Context, file string) error {
-	return o.show(ctx, "What would a failover do now?", "translate", translatecmd.New(o.streams), file, "--group", "app-*")
-}
-
 // show prints a remark and a command line, and runs the command.
 func (o *demoOptions) show(ctx context.Context, remark, name string, c *cobra.Command, args ...string) error {
 	fmt.Fprintf(o.streams.Err, "\n%s\n$ mm2doctor %s %s\n", remark, name, cmdline.ShellLine(args))
+	return execute(ctx, c, args)
+}
+
+func execute(ctx context.Context, c *cobra.Command, args []string) error {
 	c.SilenceErrors, c.SilenceUsage = true, true
 	c.SetArgs(args)
 	return c.ExecuteContext(ctx)
