@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -47,11 +48,31 @@ var (
 
 // pageTemplate is parsed on first use, so that commands without a page do not start slower.
 var pageTemplate = sync.OnceValues(func() (*template.Template, error) {
-	return template.New("page").Funcs(template.FuncMap{"text": pageText}).Parse(pageHTML)
+	return template.New("page").Funcs(template.FuncMap{"text": pageText, "spans": pageSpans}).Parse(pageHTML)
 })
 
 // pageText shortens a text, which can list thousands of names, and lets the browser wrap it at any space.
 func pageText(text string) string { return strings.ReplaceAll(truncate(text, longText), "\u00a0", " ") }
+
+// textSpan is a part of a sentence. Sentences put backticks around settings and commands.
+type textSpan struct {
+	Text   string
+	IsCode bool
+}
+
+// quotedCode does not match backticks inside a word, which may be a group's name.
+var quotedCode = lazy.MustCompile("\\B`[^`]+`\\B")
+
+func pageSpans(text string) []textSpan { return splitAtCode(pageText(text)) }
+
+func splitAtCode(text string) (spans []textSpan) {
+	end := 0
+	for _, at := range quotedCode.FindAllStringSubmatchIndex(text, -1) {
+		spans = append(spans, textSpan{Text: text[end:at[0]]}, textSpan{Text: text[at[0]+1 : at[1]-1], IsCode: true})
+		end = at[1]
+	}
+	return append(spans, textSpan{Text: text[end:]})
+}
 
 // WritePage writes a report as one self-contained HTML page.
 func WritePage(w io.Writer, r *finding.Report, o PageOptions) error {
@@ -177,18 +198,28 @@ func (p *printer) pageName(name string) string {
 	return truncate(p.Screen.TruncateMiddle(p.clean(name), longName), 2*longName) // combining marks have no width
 }
 
+const pageHeadlineWidth = 80
+
+// isPageHeadline reports whether the top of the page already has the finding's title.
+func (p *printer) isPageHeadline(f *finding.Finding) bool {
+	if f != p.primaryFinding() {
+		return false
+	}
+	headline, _ := p.headingText(f, pageHeadlineWidth)
+	return strings.Contains(pageText(headline), p.clean(title(f)))
+}
+
 func (p *printer) pageVerdict() pageVerdict {
 	if p.report.Summary.Verdict == "" {
 		return pageVerdict{State: stateUnknown, Word: "UNKNOWN", Text: "nothing could be checked"}
 	}
-	const lineWidth = 80
 	f := p.primaryFinding()
 	word, style := p.verdictLabel()
 	v := pageVerdict{State: stateOfStyle[style], Word: word}
 	if p.isPending() {
 		v.State = statePending
 	}
-	v.Text, v.Impact = p.headingText(f, lineWidth)
+	v.Text, v.Impact = p.headingText(f, pageHeadlineWidth)
 	if at, isKnown := p.collectedAt(); isKnown {
 		v.Time = at.UTC().Format(pageTimeLayout)
 	}
@@ -272,7 +303,11 @@ func (p *printer) pageStage(l *finding.StageStatus) pageStage {
 		return f.Flow == l.Flow && f.Stage == l.Stage && f.Severity == finding.Error
 	}
 	if i := slices.IndexFunc(p.report.Findings, isCause); i >= 0 && pageState(s.Status) == stateBroken {
-		s.Text = p.clean(title(&p.report.Findings[i])) // the stage's own text would only count what works
+		cause := &p.report.Findings[i]
+		s.Text = p.clean(title(cause)) // the stage's own text would only count what works
+		if p.isPageHeadline(cause) {
+			s.Text = "see " + p.clean(cause.ID) + " below"
+		}
 	}
 	switch state := pageState(s.Status); {
 	case slices.Contains(statesWorstFirst, state):

@@ -43,6 +43,9 @@ func (p *printer) pageCode(text string) []pageCode {
 func (p *printer) pageFinding(f *finding.Finding) pageFinding {
 	style, _ := severityStyle(f.Severity)
 	out := pageFinding{State: stateOfStyle[style], Severity: f.Severity.String(), ID: p.clean(f.ID), Title: p.clean(title(f))}
+	if p.isPageHeadline(f) {
+		out.Title = "Cause and fix"
+	}
 	out.IsOpen = f.Severity > finding.Info || f == p.primaryFinding()
 	_, _, out.Where = p.findingHeadingParts(f)
 	add := func(label, text string) {

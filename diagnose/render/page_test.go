@@ -69,11 +69,12 @@ func TestPageOrder(t *testing.T) {
 	page := pageOf(t, r, PageOptions{Samples: samples, RerunCommand: "mm2doctor diagnose x"})
 	wantPageTexts(t, page, "BROKEN a->b: Offsets cannot be synced", "If you fail over now, audit would skip 12 records",
 		"2026-03-02 14:02:19 UTC",
-		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken Offsets cannot be synced",
+		"After a failover", "audit",
+		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken see MM2D-302 below",
 		"accuracy unknown",
-		"Cause billing has 2 members", "Impact The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
-		"a->b in records highest 70", "2026-03-02 14:00 to 14:01 UTC", "a->b in seconds highest 7",
+		"Cause and fix MM2D-302", "Cause billing has 2 members", "Impact The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
 		"skips records: 1 resumes correctly: 2", "audit skips records 3 unknown 0 12+", "billing resumes correctly (MM2D-302)", "app resumes",
+		"a->b in records highest 70", "2026-03-02 14:00 to 14:01 UTC", "a->b in seconds highest 7",
 		"stuck 1 partition stalled 1 70 45 s", "hidden 1 partition unknown 1 unknown unknown", "calm caught up 1 0 0 s",
 		"Not checked MM2D-402 — records were not compared")
 	if strings.Contains(page, `"refresh"`) {
@@ -177,5 +178,17 @@ func TestPlotAxes(t *testing.T) {
 	got := fmt.Sprint(plots[0].YTicks, plots[1].YTicks, plots[0].XTicks)
 	if want := "[{0% 60k} {50% 30k} {100% 0}] [{0% 6k} {50% 3k} {100% 0}] [{0.00% 14:00} {50.00% 14:05} {100.00% 14:10}]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestPageSaysItsHeadlineOnceAndHasNoBackticks(t *testing.T) {
+	r := broken()
+	r.Findings[0].Cause = "set `a->b.groups = <x>` for group a`b`c"
+	_, body, _ := strings.Cut(pageOf(t, r, PageOptions{}), "<body>")
+	if n := strings.Count(body, "Offsets cannot be synced"); n != 1 {
+		t.Errorf("the headline is said %d times", n)
+	}
+	if want := "set <code>a-&gt;b.groups = &lt;x&gt;</code> for group a`b`c"; !strings.Contains(body, want) {
+		t.Errorf("no %s in %s", want, body)
 	}
 }
