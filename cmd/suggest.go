@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -140,6 +141,10 @@ func commandForSynonym(root *cobra.Command, command, synonym string, args []stri
 // suggestFlag turns an error of flag parsing into a usage error. For an unknown flag, it suggests the one that was
 // probably meant.
 func suggestFlag(c *cobra.Command, err error) error {
+	var invalid *pflag.InvalidValueError
+	if errors.As(err, &invalid) && invalid.GetFlag().Value.Type() == "duration" {
+		return durationError(invalid.GetFlag().Name, invalid.GetValue())
+	}
 	var unknown *pflag.NotExistError
 	if !errors.As(err, &unknown) {
 		return problem.Usagef("%v\nSee '%s --help'", err, c.CommandPath())
@@ -168,6 +173,14 @@ func suggestFlag(c *cobra.Command, err error) error {
 		hint = "Did you mean --" + strings.Join(near, " or --") + "?\n" + hint
 	}
 	return problem.Usagef("unknown flag %s. %s", shown, hint)
+}
+
+// durationError replaces the message of Go's parser, which gives no example.
+func durationError(flag, value string) error {
+	if _, err := time.ParseDuration(value + "s"); err == nil && strings.Trim(value, "0123456789.") == "" {
+		return problem.Usagef("--%s %s: the duration needs a unit, such as %[2]ss for seconds or %[2]sm for minutes", flag, value)
+	}
+	return problem.Usagef("--%s %s: must be a duration such as 30s, 5m or 2h", flag, finding.ShellQuote(value))
 }
 
 func addJSONFlag(root *cobra.Command) {

@@ -7,7 +7,7 @@ body:
     attributes:
       label: Snapshot
       description: >-
-        Run `mm2doctor capture snapshot.tar.gz EVIDENCE... --anonymize` with the files and flags that you passed to diagnose, and
+        Run `mm2doctor capture snapshot.tar.gz CONFIG... --anonymize` with the files and flags that you passed to diagnose, and
         attach the file here. It contains no passwords and no records, and names are replaced by hashes. Attachments are public;
         `tar -xzOf snapshot.tar.gz` shows the full contents.
     validations:

@@ -65,7 +65,7 @@ func (o *PlanFileOptions) ConfigureCommand(c *cobra.Command, run func(context.Co
 	}
 	o.ConnectionFlags.AddConnectionFlags(c)
 	f := c.Flags()
-	f.Lookup("flow").Usage += cli.SingleFlowUsage + "; here the default is the plan's flow"
+	f.Lookup("flow").Usage = "the flow, as a:b (or 'a->b'); default: the plan's flow"
 	for _, name := range []string{"group", "topic"} {
 		f.Lookup(name).Hidden = true
 	}

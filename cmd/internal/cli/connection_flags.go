@@ -36,8 +36,8 @@ func (cf *ConnectionFlags) isTimeoutGiven() bool {
 	return cf.command != nil && cf.command.Flags().Changed("timeout")
 }
 
-// SingleFlowUsage is appended to the help of --flow by the commands that work on one flow only.
-const SingleFlowUsage = "; this command takes one flow, so specify it if there are several"
+// SingleFlowUsage is the help of --flow in the commands that work on one flow only.
+const SingleFlowUsage = "the flow, as a:b (or 'a->b'); needed if there are several"
 
 // AddConnectionFlags adds the connection flags to a command, apart from the omitted ones.
 func (cf *ConnectionFlags) AddConnectionFlags(c *cobra.Command, omitted ...string) {

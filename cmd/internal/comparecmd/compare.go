@@ -48,14 +48,14 @@ type compareOptions struct {
 func New(s *term.Streams) *cobra.Command {
 	o := &compareOptions{CommonOptions: cli.NewCommonOptions(s)}
 	c := &cobra.Command{
-		Use:   "compare [EVIDENCE...]",
+		Use:   "compare [CONFIG...]",
 		Short: "Check that every record is on the target, once and in order",
 		Long: `Compares source and target topics, whichever replicator was used. Reports replication lag, and missing, duplicate,
 target-only, changed and out-of-order records with their offsets on both sides. Differences caused by retention or
 compaction are counted separately. Nothing is written to Kafka. No key or value is printed, and only --export
 stores any.
 
-EVIDENCE is a MirrorMaker 2 configuration, as for diagnose. Without one, --source and --target are enough.
+CONFIG is a MirrorMaker 2 configuration, as for diagnose. Without one, --source and --target are enough.
 
 Exit code 0: no difference. 1: the target differs. 3: the target is behind, or something could not be read or determined.
 With --export, 1 also means that unreplicated records were saved.`,
@@ -81,7 +81,7 @@ With --export, 1 also means that unreplicated records were saved.`,
 	}
 	o.ConnectionFlags.AddConnectionFlags(c, "group")
 	f := c.Flags()
-	f.Lookup("flow").Usage += cli.SingleFlowUsage
+	f.Lookup("flow").Usage = cli.SingleFlowUsage
 	o.addReportFlags(c)
 	o.AddReadRateFlag(c)
 	f.StringArrayVar(&o.TopicMap, "topic-map", nil, "SOURCE_TOPIC=TARGET_TOPIC: name of the target topic; repeatable")

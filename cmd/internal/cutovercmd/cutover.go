@@ -92,7 +92,7 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	o.ConnectionFlags.AddConnectionFlags(c)
 	o.addDirFlag(c)
 	f := c.Flags()
-	f.Lookup("flow").Usage += cli.SingleFlowUsage
+	f.Lookup("flow").Usage = cli.SingleFlowUsage
 	f.Lookup("group").Usage += "; default: all groups that are on the source"
 	f.Lookup("topic").Usage += "; added to those that the groups consume; without --group, it also selects the groups that consume it"
 	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")

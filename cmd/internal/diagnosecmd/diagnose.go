@@ -29,7 +29,7 @@ func New(s *term.Streams, run func(context.Context, *diagnosing.Options) error) 
 		run = Run
 	}
 	c := &cobra.Command{
-		Use:     "diagnose [EVIDENCE...]",
+		Use:     "diagnose [CONFIG...]",
 		Aliases: []string{"doctor"},
 		Short:   "Find the first broken stage of offset translation, with evidence and a fix",
 		Long: `Reads both clusters (it never writes) and checks every group, topic and partition at each stage:
@@ -40,7 +40,7 @@ func New(s *term.Streams, run func(context.Context, *diagnosing.Options) error) 
   checkpoints -> __consumer_offsets           stage 3  group offset sync
   committed offset -> first record consumed   stage 4  accuracy
 
-EVIDENCE is one of the following, plus any number of MirrorMaker 2 log files (plain, gzipped, JSON, or from kubectl logs):
+CONFIG is one of the following, plus any number of MirrorMaker 2 log files (plain, gzipped, JSON, or from kubectl logs):
 
   - an mm2.properties file (dedicated mode)
   - kmm2/NAME: a Strimzi KafkaMirrorMaker2 resource in Kubernetes; kubectl reads it with its Secrets and logs, and

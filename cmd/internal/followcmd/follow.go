@@ -47,7 +47,7 @@ func New(s *term.Streams) *cobra.Command {
 	o := &followOptions{}
 	o.CommonOptions = cli.NewCommonOptions(s)
 	c := &cobra.Command{
-		Use:   "follow [EVIDENCE...]",
+		Use:   "follow [CONFIG...]",
 		Short: "Continuously sync exact group offsets to the target",
 		Long: `Reads the committed offsets on the source and moves each group on the target to the same record, every few seconds, until
 it is stopped. It can run alongside MirrorMaker 2's group offset sync, or replace it. It covers all flows; where they lead
@@ -56,7 +56,7 @@ both ways, each group is followed away from the cluster on which it lives.
 Groups with active consumers on the target are not changed. No group is rewound without --allow-rewind. Every write is
 journaled first, and follow rollback restores the offsets of an earlier time. --dry-run shows what would be written.
 
-EVIDENCE is the same as for translate.`,
+CONFIG is the same as for translate.`,
 		Example: `  mm2doctor follow mm2.properties --dry-run --once
   mm2doctor follow mm2.properties --yes --state-out state.json --listen :9464
   mm2doctor follow rollback mm2doctor-a-b-follow mm2.properties --to 10m`,

@@ -22,7 +22,7 @@ func newRollback(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
 	var to string
 	c := o.ConfigureCommand(&cobra.Command{
-		Use:   "rollback JOURNAL [EVIDENCE...] --to TIME",
+		Use:   "rollback JOURNAL [CONFIG...] --to TIME",
 		Short: "Roll back the writes of follow to a point in time",
 		Long: `Restores each partition's offset to its value before follow's first write at or after TIME, and deletes groups that follow
 has created since. Offsets last changed by someone else are left unchanged and listed. Stop follow first. The source is

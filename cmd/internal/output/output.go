@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -32,7 +34,7 @@ func Parse(in []string, known ...string) ([]Destination, error) {
 	for _, v := range in {
 		format, file, named := strings.Cut(v, "=")
 		if !slices.Contains(known, format) {
-			return nil, problem.Usagef("-o %s: must be one of %s", v, strings.Join(known, ", "))
+			return nil, unknownFormatError(v, known)
 		}
 		if named && file == "" {
 			return nil, problem.Usagef("-o %s: the file name is missing; use -o %s=FILE, or -o %s for standard output", v, format, format)
@@ -50,6 +52,21 @@ func Parse(in []string, known ...string) ([]Destination, error) {
 		return nil, problem.Usagef("-o: only one format can go to standard output; write the others to files, such as -o json=report.json")
 	}
 	return out, nil
+}
+
+// formatOfExtension has the file extensions that differ from the name of their format.
+var formatOfExtension = map[string]string{"txt": "text", "md": "markdown", "htm": "html", "sh": "script", "prom": "prometheus"}
+
+// unknownFormatError recognizes a file name, which is what -o takes in many other tools.
+func unknownFormatError(value string, known []string) error {
+	extension := strings.ToLower(strings.TrimPrefix(filepath.Ext(value), "."))
+	if extension == "" || strings.Contains(value, "=") {
+		return problem.Usagef("-o %s: must be one of %s", value, strings.Join(known, ", "))
+	}
+	if format := cmp.Or(formatOfExtension[extension], extension); slices.Contains(known, format) {
+		return problem.Usagef("-o %s: name the format before the file: -o %s=%s", value, format, shell.Quote(value))
+	}
+	return problem.Usagef("-o %s: must be one of %s; for a file, use -o FORMAT=%s", value, strings.Join(known, ", "), shell.Quote(value))
 }
 
 // Write opens each destination in turn, and calls write with its writer, its screen properties and its format.

@@ -49,7 +49,7 @@ func IsKind(word string) bool {
 func New(s *term.Streams) *cobra.Command {
 	o := &recordsOptions{CommonOptions: cli.NewCommonOptions(s)}
 	c := &cobra.Command{
-		Use:   "records offset-syncs|checkpoints|heartbeats [FILE|EVIDENCE...]",
+		Use:   "records offset-syncs|checkpoints|heartbeats [FILE|CONFIG...]",
 		Short: "Decode MirrorMaker 2's binary records to Kafka's exact text format, or JSON",
 		Long: `Prints the records of an offset-syncs, checkpoints or heartbeats topic, one per line, in the format of Kafka's own
 formatters, or as JSON with -o json. Reads live clusters (an mm2.properties, or --source and --target), or files and

@@ -20,13 +20,13 @@ import (
 func newApply(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
 	c := o.ConfigureCommand(&cobra.Command{
-		Use:   "apply PLAN [EVIDENCE...]",
+		Use:   "apply PLAN [CONFIG...]",
 		Short: "Apply a plan: check its assumptions, write and read back the offsets, and keep a journal",
 		Long: `Rechecks the plan's assumptions and refuses each group for which they no longer hold. Every other group is written in one
 commit, which is read back. The previous offsets are saved in the journal before anything is written. If the
 run is killed at any point, finish it with --resume JOURNAL or undo it with translate rollback JOURNAL.
 
-The plan contains no credentials. They come from EVIDENCE (the same mm2.properties), or from --target-config and
+The plan contains no credentials. They come from CONFIG (the same mm2.properties), or from --target-config and
 --source-config.`,
 		Example: `  mm2doctor translate apply plan.json mm2.properties
   mm2doctor translate apply plan.json mm2.properties --dry-run

@@ -17,7 +17,7 @@ import (
 func newRollback(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
 	c := o.ConfigureCommand(&cobra.Command{
-		Use:   "rollback JOURNAL [EVIDENCE...]",
+		Use:   "rollback JOURNAL [CONFIG...]",
 		Short: "Restore the previous offsets, unless they have changed since they were applied",
 		Long: `Rolls back the writes in a journal. Previous offsets are committed again with their leader epoch and metadata, and offsets
 that did not exist before are deleted. Offsets that have changed since then are left unchanged and listed. The rollback

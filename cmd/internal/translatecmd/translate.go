@@ -38,7 +38,7 @@ func New(s *term.Streams) *cobra.Command {
 	o := &translateOptions{}
 	o.CommonOptions = cli.NewCommonOptions(s)
 	c := &cobra.Command{
-		Use:   "translate [EVIDENCE...]",
+		Use:   "translate [CONFIG...]",
 		Short: "Translate consumer offsets to the other cluster, and optionally apply them",
 		Long: `For every group, topic and partition, finds the offset on the other cluster at which a consumer resumes with no skipped
 records and as few duplicates as possible. If both clusters are reachable, records are compared to find the exact
@@ -48,7 +48,7 @@ By default the plan is printed and nothing is written. --plan-out saves it for t
 immediately, after you confirm the alias of the cluster to write to (or with --yes). The previous offsets are saved in a
 journal, and translate rollback JOURNAL restores them.
 
-EVIDENCE is the same as for diagnose. --source-lost translates without the source, using the target, a snapshot or a
+CONFIG is the same as for diagnose. --source-lost translates without the source, using the target, a snapshot or a
 state file. --reverse is for failback.
 
 Topics replicated by a tool other than MirrorMaker 2 need only --source and --target. They are paired by name, prefix,
@@ -88,10 +88,10 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 	return c
 }
 
-// extendSelectionUsage appends to the help of --flow, --group and --topic the details that apply only to translate.
+// extendSelectionUsage adds to the help of --flow, --group and --topic the details that apply only to translate.
 func extendSelectionUsage(c *cobra.Command) {
+	c.Flags().Lookup("flow").Usage = cli.SingleFlowUsage
 	for name, more := range map[string]string{
-		"flow":  cli.SingleFlowUsage,
 		"group": "; matches the ID on the cluster translated from; default: groups that match the flow's filters",
 		"topic": "; default: all replicated topics; with --reverse, the name on the cluster translated from",
 	} {

@@ -29,7 +29,7 @@ func newVerify(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
 	o.Formats = append(o.Formats, "brief", "markdown")
 	c := o.ConfigureCommand(&cobra.Command{
-		Use:   "verify PLAN [EVIDENCE...]",
+		Use:   "verify PLAN [CONFIG...]",
 		Short: "Compare the groups' committed offsets with a plan or journal",
 		Long: `Reports for each partition whether the committed offset matches the plan, was advanced by consumers, was changed by
 MirrorMaker 2, or differs. Use --after to wait first: a running MirrorMaker 2 needs up to one interval to write. Nothing

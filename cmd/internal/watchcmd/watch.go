@@ -38,14 +38,14 @@ func New(s *term.Streams) *cobra.Command {
 	o := &watchOptions{}
 	o.CommonOptions = cli.NewCommonOptions(s)
 	c := &cobra.Command{
-		Use:   "watch [EVIDENCE...]",
+		Use:   "watch [CONFIG...]",
 		Short: "Diagnose continuously, with metrics for alerts and a page to look at",
 		Long: `Diagnoses all flows at every interval until it is stopped, and logs what changes. It never writes to Kafka. It measures
 replication lag in records and seconds, survives the absence of either cluster, and notices changed and new flows.
 
 With --listen it serves a page at /, Prometheus metrics at /metrics, and /healthz. See mm2doctor explain watch.
 
-EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
+CONFIG is the same as for diagnose, except for snapshots and pasted output.`,
 		Example: `  mm2doctor watch mm2.properties --listen 127.0.0.1:9464
   mm2doctor watch kmm2/to-b -n kafka -o json
   mm2doctor watch mm2.properties --listen :9464 --records --state-out state.json`,
