@@ -115,6 +115,12 @@ func TestEveryFlagIsExplained(t *testing.T) {
 			if len(f.Usage) < 8 || f.Usage != strings.TrimRight(f.Usage, ". ") {
 				t.Errorf("%s --%s: %q", c.CommandPath(), f.Name, f.Usage)
 			}
+			if takesOneFlow := f.Name == "flow" && strings.HasPrefix(f.Usage, "the flow, as a:b (or 'a->b'); "); takesOneFlow {
+				if strings.Contains(f.Usage, "repeatable") {
+					t.Errorf("%s --flow contradicts itself: %q", c.CommandPath(), f.Usage)
+				}
+				return
+			}
 			shared := slices.Contains([]string{"source", "target", "source-config", "target-config", "flow", "group", "topic", "mm2-version", "timeout", "resolve", "observe"}, f.Name)
 			if before, ok := said[f.Name]; shared && ok && !strings.HasPrefix(before, f.Usage) && !strings.HasPrefix(f.Usage, before) {
 				t.Errorf("--%s is %q and %q", f.Name, before, f.Usage)

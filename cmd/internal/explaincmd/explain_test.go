@@ -84,7 +84,7 @@ func TestIDsDoNotLeadToUnrelatedPages(t *testing.T) {
 		want string
 	}{
 		{"shared-topcs", false, `Did you mean "shared-topics"?`},
-		{"shared-topics", true, "| `shared-topics` |"},
+		{"shared-topics", true, "Groups outside the wave"},
 		{"interrupted", false, "before it wrote anything"},
 	} {
 		var out strings.Builder

@@ -1,6 +1,7 @@
 package explaincmd
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -40,7 +41,10 @@ func (c *converter) addTable(table ast.Node, indent int) {
 		c.addColumns(rows, widths, indent)
 		return
 	}
+	subject := ""
 	for _, cells := range rows[1:] {
+		subject = cmp.Or(cells[0], subject) // an empty first cell continues the row above
+		cells[0] = subject
 		c.addRowAsParagraph(rows[0], cells, indent)
 	}
 }

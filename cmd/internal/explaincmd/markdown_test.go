@@ -52,15 +52,19 @@ func TestPageIsPlainText(t *testing.T) {
 
 var markup = regexp.MustCompile("`|\\]\\(|\\*\\*\\w|^ *#+ |^ *\\||\\.md#|<!--|</?(a|br|details)\\b|\\\\u[0-9a-f]{4}")
 
-// linesOfCode returns the lines of a page's fenced code blocks, as an ASCII screen shows them.
+// linesOfCode returns the lines of a page's code blocks, as an ASCII screen shows them.
 func linesOfCode(page string) map[string]bool {
-	lines, isInCode := map[string]bool{}, false
+	lines := map[string]bool{}
+	var isFenced, mayBeIndentedCode bool
 	for line := range strings.Lines((&converter{}).printable(page)) {
-		if line = strings.TrimSpace(line); strings.HasPrefix(line, "```") {
-			isInCode = !isInCode
-		} else if isInCode {
-			lines[line] = true
+		bare := strings.TrimSpace(line)
+		isIndented := mayBeIndentedCode && strings.HasPrefix(line, "    ")
+		if strings.HasPrefix(bare, "```") {
+			isFenced = !isFenced
+		} else if isFenced || isIndented {
+			lines[bare] = true
 		}
+		mayBeIndentedCode = bare == "" || isIndented
 	}
 	return lines
 }
