@@ -92,13 +92,13 @@ func TestOffsetInASecondPassSkipsRecords(t *testing.T) {
 		skipped, fromAllSyncs, cause string
 	}{
 		{"not caught up", []pass{first, replicated(0, 2000)}, 150_100, 201_920,
-			"1 to 49900", "1 to 49900", "went back from source offset 199980 to 0, and has not caught up"},
+			"1 to 49,900", "1 to 49,900", "went back from source offset 199980 to 0, and has not caught up"},
 		{"past the commit, but not caught up", []pass{first, replicated(0, 160_000)}, 150_100, 350_087,
-			"1 to 40000", "1 to 40000", "and has not caught up"},
+			"1 to 40,000", "1 to 40,000", "and has not caught up"},
 		{"restarted during the second pass", []pass{first, replicated(0, 2000), replicated(1000, 3000)}, 150_100, 203_920,
-			"1 to 49980", "1 to 49980", "went back from source offset 199980 to 0, and has not caught up"},
+			"1 to 49,980", "1 to 49,980", "went back from source offset 199980 to 0, and has not caught up"},
 		{"abandoned", []pass{replicated(0, 50_000), replicated(0, 2548), replicated(50_000, 52_000)}, 30_000, 52_526,
-			"1 to 22525", "1 to 20000", "went back from source offset 49995 to 0, and later jumped forward between"},
+			"1 to 22,525", "1 to 20,000", "went back from source offset 49995 to 0, and later jumped forward between"},
 	} {
 		for keepsAllSyncs, skipped := range map[bool]string{false: x.skipped, true: x.fromAllSyncs} {
 			t.Run(x.name, func(t *testing.T) {
@@ -118,7 +118,7 @@ func TestOffsetInASecondPassSkipsRecords(t *testing.T) {
 func TestCheckpointInASecondPassIsReportedBeforeItIsCommitted(t *testing.T) {
 	s := replicatedIn(t, []pass{replicated(0, 200_000), replicated(0, 2000)}, 150_100, 201_920, false)
 	s.Commit(1, func(c *snapshot.CommittedOffset) { c.Offset = 150_000 })
-	assertSkips(t, diagnoseSmall(t, s), "1 to 49900", "offset 201920 on b, which MirrorMaker 2 is about to commit, is past")
+	assertSkips(t, diagnoseSmall(t, s), "1 to 49,900", "offset 201920 on b, which MirrorMaker 2 is about to commit, is past")
 
 	s.SyncOff() // as the fix says
 	r := diagnoseSmall(t, s)

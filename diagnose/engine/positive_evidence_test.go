@@ -244,7 +244,7 @@ func TestHangingTransactionOnTheSource(t *testing.T) {
 		s.Clusters[0].Topics.OrZero()[0].Partitions[0].LastStable = snapshot.KnownFact[int64](210)
 		s.Flows[0].FirstUnreplicated = []snapshot.RecordTime{{Topic: "orders", Offset: 210, Time: s.TakenAt - minutes*flows.Minute}}
 		r := wantVerdict(t, fmt.Sprint("open for ", minutes, " minutes"), s, want)
-		if want == finding.VerdictDegraded && !strings.Contains(r.Findings[0].Consequence, "Up to 4790 records") {
+		if want == finding.VerdictDegraded && !strings.Contains(r.Findings[0].Consequence, "Up to 4,790 records") {
 			t.Error(r.Findings[0].Consequence)
 		}
 		if r, _ = Run(s, Options{MeasureLag: true}); r.Lag[0].IsStalled != (want == finding.VerdictDegraded) {

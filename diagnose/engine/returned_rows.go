@@ -57,7 +57,7 @@ func addReturnedToStages(f *flow.Flow, stages []finding.StageStatus, rows []asse
 			stage.Status, stage.Label = "unknown", ""
 		}
 	}
-	note := fmt.Sprintf("; in topics from %s, %d of %d have one", f.Target, withOffset, len(rows))
+	note := fmt.Sprintf("; in topics from %s, %s of %s have one", f.Target, finding.FormatCount(withOffset), finding.FormatCount(len(rows)))
 	if commit.Text += note; commit.ShortText != "" {
 		commit.ShortText += note
 	}

@@ -11,8 +11,8 @@ import (
 // knownWrong lists, by seed, the wrong results of diagnose in the first 6,000 scenarios. See docs/internals/measurements.md. An empty
 // result was once wrong.
 var knownWrong = map[uint64]string{
-	1087: "audit-0: read again: 1228, and it is {1112 1199}",
-	1980: "billing-0: earliest repeats: 3401, and it is {3545 3545}",
+	1087: "audit-0: read again: 1,228, and it is {1112 1199}",
+	1980: "billing-0: earliest repeats: 3,401, and it is {3545 3545}",
 	3100: "",
 	3663: "",
 	4299: "",
@@ -20,7 +20,7 @@ var knownWrong = map[uint64]string{
 	4793: "",
 	5298: "",
 	5462: "audit-0: read again: 767, and it is {462 628}",
-	5488: "reports-1: earliest repeats: 848 to 1656, and it is {0 0}",
+	5488: "reports-1: earliest repeats: 848 to 1,656, and it is {0 0}",
 	5509: "",
 	5917: "billing-1: earliest repeats: 885, and it is {886 886}",
 }

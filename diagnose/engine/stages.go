@@ -244,7 +244,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	}
 	committedOffsets := finding.CountWithNoun(judgedRows, "committed offset")
 	out[0].Facts = finding.NamedValues{{Name: "topics", Value: len(topics)}, {Name: "copies", Value: len(copies)}}
-	out[0].SetCounts("", fmt.Sprintf("%s has %d of %s", f.Target, len(copies), finding.CountWithNoun(len(topics), "consumed topic")))
+	out[0].SetCounts("", fmt.Sprintf("%s has %s of %s", f.Target, finding.FormatCount(len(copies)), finding.CountWithNoun(len(topics), "consumed topic")))
 	switch s, st := f.Syncs.Get(); st {
 	case snapshot.Known:
 		out[1].Facts = finding.NamedValues{{Name: "topic", Value: s.Topic}, {Name: "cluster", Value: s.Cluster}, {Name: "records", Value: s.Records}, {Name: "partitions", Value: len(s.Partitions)}, {Name: "newest", Value: s.LastRecordTime}}
@@ -266,7 +266,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 			gs[c.Newest[i].Group] = true
 		}
 		out[2].Facts = finding.NamedValues{{Name: "topic", Value: c.Topic}, {Name: "groups", Value: len(gs)}, {Name: "rows", Value: judgedRows}, {Name: "checkpointed", Value: withCheckpoint}, {Name: "newest", Value: c.LastRecordTime}}
-		out[2].SetCounts(c.Topic, fmt.Sprintf("for %d of %s%s", withCheckpoint, committedOffsets, newestAgeText(c.LastRecordTime, now)))
+		out[2].SetCounts(c.Topic, fmt.Sprintf("for %s of %s%s", finding.FormatCount(withCheckpoint), committedOffsets, newestAgeText(c.LastRecordTime, now)))
 		if judgedRows == 0 {
 			out[2].SetText(c.Topic, fmt.Sprintf("no partition to check; the checkpoints topic has "+
 				"%s%s", finding.CountWithNoun(len(gs), "group"), newestAgeText(c.LastRecordTime, now)))
@@ -280,12 +280,12 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		}
 	}
 	out[3].Facts = finding.NamedValues{{Name: "rows", Value: judgedRows}, {Name: "committed", Value: withTargetOffset}}
-	out[3].SetCounts("", fmt.Sprintf("%s has %d of %s", f.Target, withTargetOffset, committedOffsets))
+	out[3].SetCounts("", fmt.Sprintf("%s has %s of %s", f.Target, finding.FormatCount(withTargetOffset), committedOffsets))
 	if frozen > 0 && out[3].Status != "ok" {
-		out[3].Text += fmt.Sprintf(", %d of them not advancing", frozen)
+		out[3].Text += fmt.Sprintf(", %s of them not advancing", finding.FormatCount(frozen))
 	}
 	if wrong > 0 {
-		out[3].Text += fmt.Sprintf(", %d of them with a problem", wrong)
+		out[3].Text += fmt.Sprintf(", %s of them with a problem", finding.FormatCount(wrong))
 	}
 	if reason := f.Dst.Topics.Reason(); f.Dst.Topics.Unknown() {
 		out[0].Facts = out[0].Facts[:1]
@@ -297,7 +297,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		}
 	}
 	if beyond > 0 {
-		out[3].Text += fmt.Sprintf(", %d of them out of range", beyond)
+		out[3].Text += fmt.Sprintf(", %s of them out of range", finding.FormatCount(beyond))
 	}
 	for stage, done := range map[finding.Stage]int{
 		finding.StageReplication: len(copies),
@@ -312,7 +312,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		}
 	}
 	if unreadOffsets > 0 {
-		out[3].Text += fmt.Sprintf(", %d could not be read", unreadOffsets)
+		out[3].Text += fmt.Sprintf(", %s could not be read", finding.FormatCount(unreadOffsets))
 	}
 	if reason := f.SourceListGroupsError(); reason != nil {
 		note := "; the group list is incomplete: " + reason.String()

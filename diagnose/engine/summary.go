@@ -60,15 +60,16 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
 		setSummaryText(s, "group "+worst.Group+" "+worst.Text, "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups == s.ExpectedGroups:
-		setSummaryText(s, fmt.Sprintf("all %d groups have moved to %s", s.MovedGroups, targetOf(groups)), "", "")
+		setSummaryText(s, fmt.Sprintf("all %s groups have moved to %s", finding.FormatCount(s.MovedGroups), targetOf(groups)), "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups > 0:
-		setSummaryText(s, fmt.Sprintf("all %d groups %s (%d already moved)", s.ExpectedGroups, resume, s.MovedGroups), ": ", counts)
+		setSummaryText(s, fmt.Sprintf("all %s groups %s (%s already moved)",
+			finding.FormatCount(s.ExpectedGroups), resume, finding.FormatCount(s.MovedGroups)), ": ", counts)
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1:
 		setSummaryText(s, "group "+worst.Group+" "+resume, ": ", counts)
 	case s.ResumingGroups == s.ExpectedGroups:
-		setSummaryText(s, fmt.Sprintf("all %d groups %s", s.ExpectedGroups, resume), ": ", counts)
+		setSummaryText(s, fmt.Sprintf("all %s groups %s", finding.FormatCount(s.ExpectedGroups), resume), ": ", counts)
 	case onlyTrailsTraffic(r):
-		who := fmt.Sprintf("all %d groups ", s.ExpectedGroups)
+		who := fmt.Sprintf("all %s groups ", finding.FormatCount(s.ExpectedGroups))
 		if s.ExpectedGroups == 1 {
 			who = "group " + worst.Group + " "
 		}
@@ -77,22 +78,22 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		s.Text = "group " + worst.Group + " " + worst.Text
 		s.Headline, s.Example = singleGroupHeadline(&worst), worst.Group+" "+worst.Text
 	default:
-		headline := fmt.Sprintf("%d of %d groups %s", s.ResumingGroups, s.ExpectedGroups, resume)
+		headline := fmt.Sprintf("%s of %s groups %s", finding.FormatCount(s.ResumingGroups), finding.FormatCount(s.ExpectedGroups), resume)
 		if waiting > 0 && s.GroupsAwaitingOffset > 0 {
-			headline += fmt.Sprintf(" (%d still without an offset there)", s.GroupsAwaitingOffset)
+			headline += fmt.Sprintf(" (%s still without an offset there)", finding.FormatCount(s.GroupsAwaitingOffset))
 		} else if waiting > 0 {
-			headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2)", waiting)
+			headline += fmt.Sprintf(" (%s waiting for MirrorMaker 2)", finding.FormatCount(waiting))
 		}
 		if waiting == s.ExpectedGroups && s.GroupsAwaitingOffset == 0 { // "0 of 3 would resume" would read as a fault
-			headline = fmt.Sprintf("all %d groups are waiting for MirrorMaker 2 to catch up", waiting)
+			headline = fmt.Sprintf("all %s groups are waiting for MirrorMaker 2 to catch up", finding.FormatCount(waiting))
 		}
 		if unknown > 0 && unknown+waiting == s.ExpectedGroups {
-			headline = fmt.Sprintf("the failover outcome of %d of %d groups is unknown", unknown, s.ExpectedGroups)
+			headline = fmt.Sprintf("the failover outcome of %s of %s groups is unknown", finding.FormatCount(unknown), finding.FormatCount(s.ExpectedGroups))
 			if waiting > 0 {
-				headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2)", waiting)
+				headline += fmt.Sprintf(" (%s waiting for MirrorMaker 2)", finding.FormatCount(waiting))
 			}
 		} else if unknown > 0 {
-			headline += fmt.Sprintf(" (%d unknown)", unknown)
+			headline += fmt.Sprintf(" (%s unknown)", finding.FormatCount(unknown))
 		}
 		example := "Group " + worst.Group + " " + worst.Text
 		if s.ExpectedGroups-s.ResumingGroups-waiting > 1 {

@@ -40,7 +40,7 @@ func (p *printer) printAssumedOffsets() {
 		}
 		where := fmt.Sprintf("group %s, %s-%d", p.clean(g.first.Group), p.clean(g.first.TargetTopic), g.first.Partition)
 		if g.count > 1 {
-			where += fmt.Sprintf(" and %d more", g.count-1)
+			where += fmt.Sprintf(" and %s more", finding.FormatCount(g.count-1))
 		}
 		condition := strings.Join(g.first.Resume.Assumptions.Descriptions(), ", and ")
 		p.HangingIndent(label, p.Screen.SymbolWidth()+1+len(head), where+": the target offset skips nothing if "+condition)

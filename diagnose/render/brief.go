@@ -155,7 +155,8 @@ func (p *printer) affected(f *finding.Finding) string {
 	if len(names) == 0 {
 		return p.subjectsOf(f)
 	}
-	return fmt.Sprintf("%d of %s (%s)", len(names), finding.CountWithNoun(max(p.report.Summary.ExpectedGroups, len(names)), "group"), joinFirst(p.Screen, names, 8))
+	return fmt.Sprintf("%s of %s (%s)",
+		finding.FormatCount(len(names)), finding.CountWithNoun(max(p.report.Summary.ExpectedGroups, len(names)), "group"), joinFirst(p.Screen, names, 8))
 }
 
 func briefMarkdown(r *finding.Report) string {

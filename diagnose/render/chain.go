@@ -43,7 +43,7 @@ func (p *printer) chainView(c *finding.Chain) chainView {
 		v.Title += p.clean(fmt.Sprintf(" -> %s-%d", c.TargetTopic, c.Partition))
 	}
 	if c.OtherPartitions > 0 {
-		v.Title += fmt.Sprintf(", one of its %d partitions", c.OtherPartitions+1)
+		v.Title += fmt.Sprintf(", one of its %s partitions", finding.FormatCount(c.OtherPartitions+1))
 	}
 
 	link := func(name string, l finding.Link) linkView {
@@ -55,9 +55,9 @@ func (p *printer) chainView(c *finding.Chain) chainView {
 
 	v.Question = fmt.Sprintf("From %s on %s to %s on %s", first.OnSource, v.Source, last.OnTarget, v.Target)
 	for _, part := range c.Difference {
-		change := "-" + p.Screen.FormatInt(part.Offsets)
+		change := "-" + finding.FormatCount(part.Offsets)
 		if part.Offsets < 0 {
-			change = "+" + p.Screen.FormatInt(-part.Offsets)
+			change = "+" + finding.FormatCount(-part.Offsets)
 		}
 		v.Parts = append(v.Parts, partView{change, p.prose(part.Text)})
 	}
@@ -81,7 +81,7 @@ func (p *printer) printChains() {
 	chains := p.shownChains()
 	if len(chains) > maxChains && !p.opts.Verbose {
 		p.printChain(p.chainView(&chains[0]))
-		p.Line(fmt.Sprintf("-v shows the chains of %d more groups", len(chains)-1))
+		p.Line(fmt.Sprintf("-v shows the chains of %s more groups", finding.FormatCount(len(chains)-1)))
 		return
 	}
 	for i := range chains {

@@ -38,8 +38,7 @@ var documentHTML string
 
 var documentTemplate = sync.OnceValues(func() (*template.Template, error) {
 	screen := term.Screen{Unicode: true}
-	funcs := template.FuncMap{"text": screen.Sanitize, "spans": func(text string) []textSpan { return splitAtCode(screen.Sanitize(text)) }}
-	t, err := template.New("page").Funcs(funcs).Parse(pageHTML) // document.html uses the templates that page.html defines
+	t, err := parsePageTemplate(screen.Sanitize) // document.html uses the templates that page.html defines
 	if err != nil {
 		return nil, err
 	}

@@ -94,7 +94,7 @@ func (p *printer) printFinding(f *finding.Finding) {
 			}
 		}
 		if more := f.SubjectCount - len(f.Subjects); more > 0 {
-			p.label("", fmt.Sprintf("%s %s more (-o json)", p.Screen.Ellipsis(), p.Screen.FormatInt(int64(more))))
+			p.label("", fmt.Sprintf("%s %s more (-o json)", p.Screen.Ellipsis(), finding.FormatCount(more)))
 		}
 	}
 	p.label("observed", formatObserved(p.Screen, f.Observed))

@@ -110,5 +110,5 @@ func joinFirst(s term.Screen, list []string, n int) string {
 	if len(list) <= n+1 {
 		return strings.Join(list, ", ")
 	}
-	return strings.Join(list[:n], ", ") + " and " + s.FormatInt(int64(len(list)-n)) + " more"
+	return strings.Join(list[:n], ", ") + " and " + finding.FormatCount(len(list)-n) + " more"
 }

@@ -81,7 +81,7 @@ func (r *groupsRow) outcomeText() string {
 		count = finding.CountBetween(0, *count.Max)
 	}
 	if r.outcome == notReplicated && !count.IsExact() && count.Min > 0 {
-		return fmt.Sprintf(notReplicated, fmt.Sprintf("%d+ records", count.Min))
+		return fmt.Sprintf(notReplicated, fmt.Sprintf("%s+ records", finding.FormatCount(count.Min)))
 	}
 	if count.Min == 0 && mostOf(count) == 1 {
 		return strings.Replace(r.outcome, "%s", "up to 1 "+r.noun, 1)
@@ -100,7 +100,7 @@ func (r *groupsRow) names(s term.Screen, width int) string {
 			text = s.TruncateMiddle(text, max(width, maxNameWidth))
 		}
 		if shown < r.total {
-			text += fmt.Sprintf(" +%d", r.total-shown)
+			text += fmt.Sprintf(" +%s", finding.FormatCount(r.total-shown))
 		}
 		return text
 	}

@@ -105,7 +105,7 @@ func TestEveryFormatHasTheRowsAndTheChain(t *testing.T) {
 		t.Fatal(err)
 	}
 	for format, got := range map[string]string{"brief": brief.String(), "markdown": markdown.String(), "html": page.String()} {
-		for _, want := range []string{"13605 duplicates", "offset far behind (MM2D-402)", "lacks audit-log", "is reset", "group offsets"} {
+		for _, want := range []string{"13,605 duplicates", "offset far behind (MM2D-402)", "lacks audit-log", "is reset", "group offsets"} {
 			if !strings.Contains(got, want) {
 				t.Errorf("%s lacks %q", format, want)
 			}

@@ -2,7 +2,6 @@ package render
 
 import (
 	"cmp"
-	"strconv"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -39,11 +38,11 @@ func (p *printer) printGroupTable() error {
 		if several {
 			cells = append(cells, p.clean(g.Flow))
 		}
-		t.Add(append(cells, outcomeLabel(g)+problems[[2]string{g.Flow, g.Group}], strconv.Itoa(g.Partitions),
-			formatCount(p.Screen, g.Unreplicated), formatCount(p.Screen, g.Duplicates), formatCount(p.Screen, g.Skipped)+missingSuffix(p.Screen, g))...)
+		t.Add(append(cells, outcomeLabel(g)+problems[[2]string{g.Flow, g.Group}], finding.FormatCount(g.Partitions),
+			formatCount(g.Unreplicated), formatCount(g.Duplicates), formatCount(g.Skipped)+missingSuffix(p.Screen, g))...)
 	}
 	p.Blank()
-	p.Line("Groups, if you fail over now: " + strconv.Itoa(t.Len()) + " (without those that a filter excludes)")
+	p.Line("Groups, if you fail over now: " + finding.FormatCount(t.Len()) + " (without those that a filter excludes)")
 	return t.Render(&p.Buffer, p.Screen)
 }
 
@@ -77,20 +76,20 @@ func outcomeLabel(g *finding.GroupOutcome) string {
 // missingSuffix follows the number of skipped records, so that a 0 is not read as "nothing is lost".
 func missingSuffix(s term.Screen, g *finding.GroupOutcome) string {
 	if missing := g.Missing; !missing.IsUnknown() && !missing.IsZeroCount() {
-		return " (" + formatCount(s, missing) + " missing)"
+		return " (" + formatCount(missing) + " missing)"
 	}
 	return ""
 }
 
 // formatCount formats a record count for a table cell: "12", "3-12", "3+" if there is no upper bound, or "?" if it is unknown.
-func formatCount(s term.Screen, c *finding.CountRange) string {
+func formatCount(c *finding.CountRange) string {
 	switch {
 	case c.IsUnknown():
 		return "?"
 	case c.Max == nil:
-		return s.FormatInt(c.Min) + "+"
+		return finding.FormatCount(c.Min) + "+"
 	case c.IsExact():
-		return s.FormatInt(c.Min)
+		return finding.FormatCount(c.Min)
 	}
-	return s.FormatInt(c.Min) + "-" + s.FormatInt(*c.Max)
+	return finding.FormatCount(c.Min) + "-" + finding.FormatCount(*c.Max)
 }

@@ -50,7 +50,7 @@ func (p *printer) describeNotChecked() (texts []string) {
 		if m.subject != nil {
 			text += describeSubjects(p.Screen, *m.subject, nil, 1)
 			if m.count > 1 {
-				text += fmt.Sprintf(" and %d more", m.count-1)
+				text += fmt.Sprintf(" and %s more", finding.FormatCount(m.count-1))
 			}
 			text += ": "
 		}
@@ -94,7 +94,7 @@ func (p *printer) describeExcludedGroups(g *finding.SkippedGroups) string {
 		names[i] = p.clean(n)
 	}
 	if g.Count > len(names) {
-		names = append(names, fmt.Sprintf("and %d more", g.Count-len(names)))
+		names = append(names, fmt.Sprintf("and %s more", finding.FormatCount(g.Count-len(names))))
 	}
 	return text + " (" + strings.Join(names, ", ") + ")"
 }

@@ -62,7 +62,7 @@ func (p *printer) printOtherFindings() {
 			text += ": " + who
 		}
 		if f.more > 0 {
-			text += fmt.Sprintf("; and %d more (-v)", f.more)
+			text += fmt.Sprintf("; and %s more (-v)", finding.FormatCount(f.more))
 		}
 		if len(p.busyFlows()) > 1 && f.Flow != "" {
 			text = p.clean(f.Flow) + ": " + text

@@ -64,7 +64,7 @@ Groups, if you fail over now: 4 (without those that a filter excludes)
   group    outcome             partitions  replication lag  duplicates  skipped
   ledger   skips records                3                0           0     127+
   audit    unknown                      1                ?           ?        ?
-  fraud    pending (stalled?)           2             4-28      0-1470        0
+  fraud    pending (stalled?)           2             4-28     0-1,470        0
   billing  resumes correctly           12                0          95        0
 `
 	for _, o := range []Options{{ShowGroups: true}, {Verbose: true}} {

@@ -48,8 +48,17 @@ var (
 
 // pageTemplate is parsed on first use, so that commands without a page do not start slower.
 var pageTemplate = sync.OnceValues(func() (*template.Template, error) {
-	return template.New("page").Funcs(template.FuncMap{"text": pageText, "spans": pageSpans}).Parse(pageHTML)
+	return parsePageTemplate(pageText)
 })
+
+// parsePageTemplate parses page.html, which passes each text through prepare.
+func parsePageTemplate(prepare func(string) string) (*template.Template, error) {
+	return template.New("page").Funcs(template.FuncMap{
+		"text":  prepare,
+		"spans": func(text string) []textSpan { return splitAtCode(prepare(text)) },
+		"count": finding.FormatCount[int],
+	}).Parse(pageHTML)
+}
 
 // pageText shortens a text, which can list thousands of names, and lets the browser wrap it at any space.
 func pageText(text string) string { return strings.ReplaceAll(truncate(text, longText), "\u00a0", " ") }
@@ -62,8 +71,6 @@ type textSpan struct {
 
 // quotedCode does not match backticks inside a word, which may be a group's name.
 var quotedCode = lazy.MustCompile("\\B`[^`]+`\\B")
-
-func pageSpans(text string) []textSpan { return splitAtCode(pageText(text)) }
 
 func splitAtCode(text string) (spans []textSpan) {
 	end := 0

@@ -68,7 +68,7 @@ func newPlot(unit string, samples []finding.LagSample, perUnit float64, value fu
 	}
 	addGapUntil(toMs)
 	if p.Line, p.Gaps = line.String(), gaps.String(); p.Line != "" {
-		p.Peak = fmt.Sprintf("%.0f", math.Ceil(peak))
+		p.Peak = finding.FormatCount(int64(math.Ceil(peak)))
 		p.YTicks = []tick{{"0%", formatAxisValue(top)}, {"50%", formatAxisValue(top / 2)}, {"100%", "0"}}
 	}
 

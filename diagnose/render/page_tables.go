@@ -2,7 +2,6 @@ package render
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -58,7 +57,7 @@ func (p *printer) groupRows() excerpt[groupRow] {
 		if c.IsUnknown() {
 			return "unknown"
 		}
-		return formatCount(p.Screen, c)
+		return formatCount(c)
 	}
 	// List the groups with a problem first. The report sorts groups by failover outcome alone, but a group that resumes
 	// correctly can still have a finding.
@@ -114,7 +113,7 @@ func formatLag(t *finding.TopicLag) (records, age string) {
 		bound = "at least "
 	}
 	if n, st := t.Records.Get(); st == snapshot.Known {
-		records = fmt.Sprint(bound, n)
+		records = bound + finding.FormatCount(n)
 	}
 	if ms, st := t.AgeMs.Get(); st == snapshot.Known {
 		age = bound + finding.FormatAge(ms)

@@ -120,7 +120,7 @@ func TestPageKeepsNamesAsTextAndLoadsNothing(t *testing.T) {
 	r.Groups, r.Lag = []finding.GroupOutcome{{Group: name, Text: name}}, []finding.PartitionLag{{Flow: name, Topic: name}}
 	r.NotChecked = []finding.NotChecked{{Check: name, Why: name, Needs: name}}
 	page := pageOf(t, r, PageOptions{Problem: name, RerunCommand: name, Samples: map[string][]finding.LagSample{name: minuteSamples(1, 2)}})
-	wantPageTexts(t, page, "BROKEN "+shown, "Cause "+shown, "-o json has the exact command "+shown, "skipped "+shown, "lag in time "+shown)
+	wantPageTexts(t, page, "BROKEN "+shown, "skipped "+shown, "Cause "+shown, "-o json has the exact command "+shown, "lag in time "+shown)
 	if !utf8.ValidString(page) || stripInvisible(page) != page {
 		t.Error("the page has invalid or invisible characters")
 	}
@@ -147,8 +147,8 @@ func TestPageIsBounded(t *testing.T) {
 	if len(page) >= 2_000_000 {
 		t.Errorf("the page has %d bytes", len(page))
 	}
-	wantPageTexts(t, page, "too long for this page", "9970 more, not shown", "no usable offset: 10000", "first<<", "<…<",
-		"<<49 no usable offset", "9950 more, not shown", "Topics", "9950 more, not shown")
+	wantPageTexts(t, page, "too long for this page", "9,970 more, not shown", "no usable offset: 10,000", "first<<", "<…<",
+		"<<49 no usable offset", "9,950 more, not shown", "Topics", "9,950 more, not shown")
 }
 
 func TestPlotLeavesGaps(t *testing.T) {

@@ -98,12 +98,12 @@ func (p *printer) printPartitionTable() error {
 		title = "Partitions with a problem or not checked: "
 	}
 	p.Blank()
-	p.HangingIndent("", 0, title+p.Screen.FormatInt(int64(len(rows)))+" of "+p.Screen.FormatInt(int64(max(p.report.Summary.Partitions, len(p.report.Partitions)))))
+	p.HangingIndent("", 0, title+finding.FormatCount(len(rows))+" of "+finding.FormatCount(max(p.report.Summary.Partitions, len(p.report.Partitions))))
 	if err := t.Render(&p.Buffer, p.Screen); err != nil {
 		return err
 	}
 	if n := len(rows) - len(shown); n > 0 {
-		p.Line("  and " + p.Screen.FormatInt(int64(n)) + " more (-v)")
+		p.Line("  and " + finding.FormatCount(n) + " more (-v)")
 	}
 	return nil
 }

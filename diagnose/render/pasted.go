@@ -77,7 +77,7 @@ func (p *printer) pastedInputs() {
 	}
 	p.field("Input", counts)
 	if notes = append(doubts, notes...); len(notes) > maxNotes && !p.opts.Verbose {
-		notes = append(notes[:maxNotes], fmt.Sprintf("and %d more (-v)", len(notes)-maxNotes))
+		notes = append(notes[:maxNotes], fmt.Sprintf("and %s more (-v)", finding.FormatCount(len(notes)-maxNotes)))
 	}
 	for _, n := range notes {
 		p.field("", p.prose(n))
@@ -95,5 +95,6 @@ func (p *printer) describeNextCommand(c *finding.SuggestedCommand) string {
 
 // formatLineCounts says how many lines of pasted output were used, ignored (idle) and not recognized (lost).
 func formatLineCounts(used, idle, lost int64) string {
-	return fmt.Sprintf("%s: %d used, %d ignored, %d not recognized", finding.CountWithNoun(int(used+idle+lost), "line"), used, idle, lost)
+	return fmt.Sprintf("%s: %s used, %s ignored, %s not recognized",
+		finding.CountWithNoun(int(used+idle+lost), "line"), finding.FormatCount(used), finding.FormatCount(idle), finding.FormatCount(lost))
 }

@@ -56,7 +56,7 @@ func describeSubjects(s term.Screen, first finding.Subject, list []finding.Subje
 		cut = false
 	}
 	if cut {
-		parts = append(parts, fmt.Sprintf("%s in all", s.FormatInt(int64(total))))
+		parts = append(parts, fmt.Sprintf("%s in all", finding.FormatCount(total)))
 	}
 	return strings.Join(parts, ", ")
 }

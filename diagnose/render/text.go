@@ -260,7 +260,7 @@ func (p *printer) verdictLine() string {
 			text += ": " + p.subjectsOf(f)
 		}
 		if n := p.report.Summary.Errors + p.report.Summary.Warnings - 1; n > 0 {
-			text += fmt.Sprintf("; %d more", n)
+			text += fmt.Sprintf("; %s more", finding.FormatCount(n))
 		}
 	} else if p.failoverSummary() != "" {
 		text += p.prose(p.failoverSummary())

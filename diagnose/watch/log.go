@@ -186,7 +186,8 @@ func (l *Log) stallChanges(r *finding.Report) (events []Event) {
 		switch {
 		case f.StalledPartitions > 0 && !l.stalled[f.Flow]:
 			events = append(events, Event{Kind: "stalled", Flow: f.Flow,
-				Message: fmt.Sprintf("replication does not advance in %d of %d partitions", f.StalledPartitions, f.Partitions)})
+				Message: fmt.Sprintf("replication does not advance in %s of %s partitions",
+					finding.FormatCount(f.StalledPartitions), finding.FormatCount(f.Partitions))})
 			l.stalled[f.Flow] = true
 		case f.StalledPartitions == 0 && l.stalled[f.Flow] && f.UnknownPartitions < f.Partitions:
 			events = append(events, Event{Kind: "advancing", Flow: f.Flow, Message: "no partition is known to be stalled"})

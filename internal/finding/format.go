@@ -8,12 +8,22 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 )
 
-// CountWithNoun formats a count with a regular English noun, as in "1 record" or "3 records".
+// FormatCount formats a count for people, as in "103,283". Offsets, partition numbers and the values of settings and flags
+// are not counts: they are pasted into commands and searched in logs, so they stay plain.
+func FormatCount[N ~int | ~int32 | ~int64](n N) string {
+	text := fmt.Sprintf("%d", n)
+	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
+		text = text[:i] + "," + text[i:]
+	}
+	return text
+}
+
+// CountWithNoun formats a count with a regular English noun, as in "1 record" or "1,470 records".
 func CountWithNoun[N int | int64](n N, thing string) string {
 	if n == 1 {
 		return "1 " + thing
 	}
-	return fmt.Sprintf("%d %ss", n, thing)
+	return FormatCount(n) + " " + thing + "s"
 }
 
 // FormatOffsetPair formats a source offset and its target offset as "100 -> 42".

@@ -68,7 +68,7 @@ func (c *CountRange) WithNoun(noun string) string {
 	case c.IsExact() && c.Min == 1:
 		return "1 " + noun
 	case c != nil && c.Max != nil && 0 < c.Min && c.Min < *c.Max:
-		return fmt.Sprintf("%d-%d %ss", c.Min, *c.Max, noun)
+		return fmt.Sprintf("%s-%s %ss", FormatCount(c.Min), FormatCount(*c.Max), noun)
 	}
 	return c.String() + " " + noun + "s"
 }
@@ -86,13 +86,13 @@ func (c *CountRange) String() string {
 	case c.IsUnknown():
 		return "an unknown number of"
 	case c.Max == nil:
-		return fmt.Sprintf("%d or more", c.Min)
+		return FormatCount(c.Min) + " or more"
 	case c.Min == *c.Max:
-		return fmt.Sprint(c.Min)
+		return FormatCount(c.Min)
 	case c.Min == 0:
-		return fmt.Sprintf("up to %d", *c.Max)
+		return "up to " + FormatCount(*c.Max)
 	}
-	return fmt.Sprintf("%d to %d", c.Min, *c.Max)
+	return FormatCount(c.Min) + " to " + FormatCount(*c.Max)
 }
 
 // ResumePoint describes where a group would resume on one target partition after a failover, and how many records would be duplicated,

@@ -21,7 +21,7 @@ func JoinTruncated(names []string, n int) string {
 	if len(names) <= n {
 		return strings.Join(names, ", ")
 	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:n], ", "), len(names)-n)
+	return fmt.Sprintf("%s and %s more", strings.Join(names[:n], ", "), finding.FormatCount(len(names)-n))
 }
 
 func FormatTimestamp(ms int64) string {

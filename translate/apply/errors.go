@@ -104,7 +104,7 @@ func formatCommit(c *plan.CommittedOffset) string {
 func formatMembers(h []string) string {
 	s := strings.Join(h[:min(len(h), maxMembersListed)], "; ")
 	if n := len(h) - maxMembersListed; n > 0 {
-		s += fmt.Sprintf("; and %d more", n)
+		s += fmt.Sprintf("; and %s more", finding.FormatCount(n))
 	}
 	return s
 }

@@ -453,8 +453,8 @@ func (e *engine) refuseConsumedShareGroup(j *groupJob, p *partitionJob, log Live
 	}
 	if log.End-*p.lag > p.plan.TargetLogEnd-*plannedLag {
 		reason := fmt.Sprintf("the share group has processed records of %s since the plan was created: "+
-			"its lag was %d at log end offset %d, and is now %d at %d",
-			p.tp, *plannedLag, p.plan.TargetLogEnd, *p.lag, log.End)
+			"its lag was %s at log end offset %d, and is now %s at %d",
+			p.tp, finding.FormatCount(*plannedLag), p.plan.TargetLogEnd, finding.FormatCount(*p.lag), log.End)
 		j.refuse(codes.PlanStale, reason, adviceReplan)
 	}
 }

@@ -226,7 +226,7 @@ func (e *engine) write(ctx context.Context) {
 		e.writeBatch(ctx, part)
 		done += len(part)
 		if slices.ContainsFunc(part, func(j *groupJob) bool { return len(j.partitionsToWrite()) > 0 }) {
-			text := fmt.Sprintf("groups written: %d of %d", done, len(todo))
+			text := fmt.Sprintf("groups written: %s of %s", finding.FormatCount(done), finding.FormatCount(len(todo)))
 			if done < len(todo) {
 				text += " (" + progress.Describe(int64(done), int64(len(todo)), e.opts.Now().Sub(begun)) + ")"
 			}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/compare/spill"
 )
 
@@ -67,7 +68,7 @@ func (t *topic) runMatchers(ctx context.Context, matchers []*partitionMatcher, i
 }
 
 func unfinishedMessage(cause error, unpaired int64) string {
-	why := fmt.Sprintf("the comparison did not finish, with %d records unpaired so far: %v", unpaired, cause)
+	why := fmt.Sprintf("the comparison did not finish, with %s records unpaired so far: %v", finding.FormatCount(unpaired), cause)
 	if errors.Is(cause, spill.ErrTempSpaceFull) {
 		why += "; increase --temp-space, compare fewer records with --since, or specify the fields that the replicator preserves with --match"
 	}

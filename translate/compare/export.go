@@ -11,6 +11,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -41,7 +42,8 @@ func (t *TopicResult) Export(ctx context.Context, source RecordReader, w io.Writ
 		})
 		// A range holds no committed record of another status, so a different count means that the log has changed.
 		if err == nil && written != s.Records {
-			err = fmt.Errorf("the comparison found %d records, but now there are %d; the source log has changed", s.Records, written)
+			err = fmt.Errorf("the comparison found %s records, but now there are %s; the source log has changed",
+				finding.FormatCount(s.Records), finding.FormatCount(written))
 		}
 		if err != nil {
 			return fmt.Errorf("%s, offsets %d to %d: %w; run again", p, s.Source.First, s.Source.Last, err)
@@ -62,8 +64,8 @@ func (t *TopicResult) checkExportable() error {
 	case len(t.InconclusiveReasons) > 0 || t.Counts[Undecided] > 0:
 		return errors.New("it is unknown which records the target lacks; the report says why")
 	case listed != all:
-		return fmt.Errorf("the target lacks %d records in more than %d offset ranges, which is the limit; --since selects the newer ones",
-			all, maxRangesPerStatus)
+		return fmt.Errorf("the target lacks %s records in more than %s offset ranges, which is the limit; --since selects the newer ones",
+			finding.FormatCount(all), finding.FormatCount(maxRangesPerStatus))
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func TestExportFailsIfRangesAreUnlisted(t *testing.T) {
 		target = append(target, pair[0])
 	}
 	_, err := exportOf(t, runCompare(t, source, logs{logOf(target)}, Options{}), source)
-	if !strings.Contains(fmt.Sprint(err), "lacks 1001 records in more than 1000 offset ranges") {
+	if !strings.Contains(fmt.Sprint(err), "lacks 1,001 records in more than 1,000 offset ranges") {
 		t.Error(err)
 	}
 }

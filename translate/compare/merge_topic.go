@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
 // topicPart is one shard's result for a topic.
@@ -42,8 +44,8 @@ func mergeTopic(topic string, parts []topicPart, partitionCount int, allowed []R
 	if len(parts) == 0 {
 		doubt("no shard covered this topic; if topics or configurations changed between the runs, run all shards again")
 	} else if len(covered) < partitionCount {
-		doubt("no shard covered %d of %d partitions (%s); if topics or configurations changed between the runs, run all shards again",
-			partitionCount-len(covered), partitionCount, listAbsent(covered, partitionCount))
+		doubt("no shard covered %s of %s partitions (%s); if topics or configurations changed between the runs, run all shards again",
+			finding.FormatCount(partitionCount-len(covered)), finding.FormatCount(partitionCount), listAbsent(covered, partitionCount))
 	}
 	out.computeVerdict(allowed)
 	if i := slices.IndexFunc(parts, func(p topicPart) bool { return p.Verdict == VerdictDifferent }); i >= 0 && out.Verdict != VerdictDifferent {

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -210,8 +211,9 @@ func (t *topic) checkDistances(p *partition, seen []blockPairs, sourceMayHaveMor
 			t.addNote("transactions or compaction shift the offsets, so the records between the sampled blocks could not be counted")
 		default:
 			told++
-			t.addInconclusiveReason(fmt.Sprintf("partition %d: source offsets %d and %d are %d apart, but their target offsets are %d apart: records between them may be missing or duplicated; run without --sample",
-				p.number, a.source, b.source, here, there))
+			t.addInconclusiveReason(fmt.Sprintf("partition %d: source offsets %d and %d are %s apart, but their target offsets are %s "+
+				"apart: records between them may be missing or duplicated; run without --sample",
+				p.number, a.source, b.source, finding.FormatCount(here), finding.FormatCount(there)))
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
@@ -239,7 +240,8 @@ func (w *partitionMatcher) addCaveats() {
 		w.addNote("the target topic contains aborted transactions, which are not compared: consumers see them unless they set isolation.level=read_committed")
 	}
 	if w.counts[NotYetReplicated] > 0 && w.target.cluster == nil && !w.isRepartitioned {
-		w.addNote(fmt.Sprintf("the source topic has %d partitions and the target topic has %d: add the missing partitions to the target topic, unless the replicator does that", w.Partitions, w.TargetPartitions))
+		w.addNote(fmt.Sprintf("the source topic has %s partitions and the target topic has %s: add the missing partitions to the "+
+			"target topic, unless the replicator does that", finding.FormatCount(w.Partitions), finding.FormatCount(w.TargetPartitions)))
 	}
 	if w.counts[NotYetReplicated] > 0 && w.target.LastStable < w.target.End {
 		w.addNote("a transaction is open on the target: it may contain the unreplicated records")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -148,5 +149,5 @@ func (r *runner) recordJoined(v *apply.Verification) {
 			}
 		}
 	}
-	r.recordIncident(history.ResumedBelow, below, fmt.Sprintf("by at least %d in total", distance))
+	r.recordIncident(history.ResumedBelow, below, fmt.Sprintf("by at least %s in total", finding.FormatCount(distance)))
 }

@@ -203,7 +203,7 @@ func (l *EventLog) WarnOfSkippedRecords(r *Report) {
 		}
 		names := strings.Join(ids[:min(len(ids), maxSimilarLines)], ", ")
 		if len(ids) > maxSimilarLines {
-			names += fmt.Sprintf(" and %d more", len(ids)-maxSimilarLines)
+			names += fmt.Sprintf(" and %s more", finding.FormatCount(len(ids)-maxSimilarLines))
 		}
 		s := GroupStatus{Reason: because + " in " + names, Fix: next}
 		l.line(r, event{Event: "note", GroupStatus: s}, fmt.Sprintf("%s: %s", word, s.text()))
@@ -236,7 +236,7 @@ func (l *EventLog) logSummary(r *Report) {
 			if s == StateCommitPending && r.DryRun {
 				word = "would be updated"
 			}
-			counts[s], words = n, append(words, fmt.Sprintf("%d %s", n, word))
+			counts[s], words = n, append(words, fmt.Sprintf("%s %s", finding.FormatCount(n), word))
 		}
 	}
 	text := fmt.Sprintf("%s: %s: %s; ", r.Flow, finding.CountWithNoun(len(r.Groups), "group"), strings.Join(words, ", "))

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 )
 
@@ -74,7 +75,7 @@ func (m *Monitor) Health() (text string, isHealthy bool) {
 	if trouble := m.healthProblem(t); trouble != "" {
 		return "not following: " + trouble, false
 	}
-	return fmt.Sprintf("following: %d of %d groups are healthy", t.last.HealthyCount(), len(t.last.Groups)), true
+	return fmt.Sprintf("following: %s of %s groups are healthy", finding.FormatCount(t.last.HealthyCount()), finding.FormatCount(len(t.last.Groups))), true
 }
 
 // HasNoGroups reports whether the last round has read both clusters, and has found no group to follow in either direction.

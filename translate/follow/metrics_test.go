@@ -37,7 +37,7 @@ func TestMonitor(t *testing.T) {
 	}
 	r.Groups = append(r.Groups, GroupReport{ID: "z\"\\\n", GroupStatus: GroupStatus{State: StateWouldSkipRecords}, LastInSync: now.Add(-time.Minute), OffsetDistance: 7})
 	m.Observe(r)
-	get("/healthz", 200, "500 of 1001 groups are healthy")
+	get("/healthz", 200, "500 of 1,001 groups are healthy")
 	text := get("/metrics", 200, `_up{flow="a->b"} 1`, `_groups{flow="a->b",state="refused"} 500`, `_distance_offsets{flow="a->b",group="z\"\\\n",state="ahead"} 7`)
 	if n := strings.Count(text, "group="); n != maxGroupSeries+1 {
 		t.Errorf("%d series of groups", n)

@@ -64,7 +64,7 @@ func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
 	for _, l := range p.Scope.Exclusions {
 		affected := l.Examples[0]
 		if l.Count > 1 {
-			affected += fmt.Sprintf(" and %d more", l.Count-1)
+			affected += fmt.Sprintf(" and %s more", finding.FormatCount(l.Count-1))
 		}
 		out = append(out, GroupStatus{Reason: fmt.Sprintf("offsets are not translated: %s; this affects %s", l.Reason, affected)})
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -41,7 +42,7 @@ func FormatAssumedRange(g proof.Grade) string {
 	if g.AssumedOffsets == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (%d of the offsets %d to %d)", g.AssumedOffsets, g.AssumedRange.Start, g.AssumedRange.End-1)
+	return fmt.Sprintf(" (%s of the offsets %d to %d)", finding.FormatCount(g.AssumedOffsets), g.AssumedRange.Start, g.AssumedRange.End-1)
 }
 
 // SummarizeAssumptions is FormatAssumptions for a screen.

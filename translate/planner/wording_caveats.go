@@ -221,7 +221,7 @@ func (d *Draft) unknownLossCaveat(measured []plan.CaveatSubject, at int64) plan.
 	}
 	lag := fmt.Sprintf("The last known replication lag was about %s at %s (%s ago)", countRecords(measured), formatTime(at), d.ageOf(at))
 	if len(measured) < len(d.partitionEnds) {
-		lag += fmt.Sprintf(", in %d of %d partitions", len(measured), len(d.partitionEnds))
+		lag += fmt.Sprintf(", in %s of %s partitions", finding.FormatCount(len(measured)), finding.FormatCount(len(d.partitionEnds)))
 	}
 	return caveat(plan.CaveatUnknownDataLoss, measured, "it is unknown how many records on %s were never replicated. %s", d.from.Alias, lag)
 }

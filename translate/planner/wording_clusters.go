@@ -151,8 +151,8 @@ const OldFormatAdvice = "offset syncs still translate such offsets, with more du
 func (u unreadRecords) describe(*Draft) message {
 	first := u.failures[0]
 	var m message
-	m.reason = fmt.Sprintf("reading failed for %d of %s, so this plan may be less exact than it could be: %s",
-		len(u.failures), count(u.positions, "position"), first.Reason)
+	m.reason = fmt.Sprintf("reading failed for %s of %s, so this plan may be less exact than it could be: %s",
+		finding.FormatCount(len(u.failures)), count(u.positions, "position"), first.Reason)
 	switch {
 	case first.Denied:
 		m.fix = advise("grant the ACLs that mm2doctor acls prints with the same inputs and --for translate, or use translate --no-records")

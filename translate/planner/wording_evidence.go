@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -113,8 +114,8 @@ const supersededByMove = "the last known source offset is older than the group's
 func describeClamp(r *plan.Row, proposed int64) string {
 	switch start := r.TargetLogStart; {
 	case proposed < start:
-		return fmt.Sprintf("raised from %d to the log start offset %d: earlier records were deleted (at most %d)",
-			proposed, start, start-proposed)
+		return fmt.Sprintf("raised from %d to the log start offset %d: earlier records were deleted (at most %s)",
+			proposed, start, finding.FormatCount(start-proposed))
 	case proposed > r.TargetLogEnd:
 		return fmt.Sprintf("lowered from %d to the log end offset %d", proposed, r.TargetLogEnd)
 	case r.DeletedOnTarget > 0:
@@ -127,10 +128,10 @@ func describeClamp(r *plan.Row, proposed int64) string {
 func whyUnbounded(syncs *snapshot.PartitionSyncs) string {
 	switch {
 	case syncs.Rewinds > 1 && syncs.SyncRuns == nil:
-		return fmt.Sprintf("the offset syncs went backwards %d times, and the snapshot describes only the last time: "+
-			"an earlier replication run may have reached further than the latest", syncs.Rewinds)
+		return fmt.Sprintf("the offset syncs went backwards %s times, and the snapshot describes only the last time: "+
+			"an earlier replication run may have reached further than the latest", finding.FormatCount(syncs.Rewinds))
 	case syncs.Evicted != nil:
-		return fmt.Sprintf("the snapshot lacks the %d oldest offset ranges, and this offset may need one of them", syncs.Evicted.Count)
+		return fmt.Sprintf("the snapshot lacks the %s oldest offset ranges, and this offset may need one of them", finding.FormatCount(syncs.Evicted.Count))
 	}
 	return "the current topics have no offset sync at or below the source offset"
 }

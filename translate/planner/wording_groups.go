@@ -44,7 +44,7 @@ func describeMembers(members []snapshot.Member) string {
 	var out []string
 	for i, m := range members {
 		if i == maxListed {
-			out = append(out, fmt.Sprintf("and %d more", len(members)-maxListed))
+			out = append(out, fmt.Sprintf("and %s more", finding.FormatCount(len(members)-maxListed)))
 			break
 		}
 		s := m.ID

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -170,8 +171,8 @@ func (n notProved) advice() advice {
 	if r.CurrentCommit != nil {
 		command += " --allow-rewind"
 	}
-	reprocess := advise("%s uses the log start offset instead (0 skipped, up to %d duplicates%s); "+
-		"without --require-proof the offset is accepted", command, r.TargetLogEnd-r.TargetLogStart, n.owner.replayWarning())
+	reprocess := advise("%s uses the log start offset instead (0 skipped, up to %s duplicates%s); "+
+		"without --require-proof the offset is accepted", command, finding.FormatCount(r.TargetLogEnd-r.TargetLogStart), n.owner.replayWarning())
 	switch {
 	case n.override != nil:
 		return advise("offsets from a file are always unverified: omit --from-file or --require-proof")
@@ -223,8 +224,8 @@ func (w wouldRewind) describe(d *Draft) message {
 			current, option.MM2Version, fix)
 	}
 	if w.isToLowerBound {
-		fix.text += fmt.Sprintf(". %d is only a lower bound: rewinding causes %d to %d duplicates in this partition%s",
-			*r.TargetOffset, r.Duplicates, r.MaxDuplicates, w.owner.replayWarning())
+		fix.text += fmt.Sprintf(". %d is only a lower bound: rewinding causes %s to %s duplicates in this partition%s",
+			*r.TargetOffset, finding.FormatCount(r.Duplicates), finding.FormatCount(r.MaxDuplicates), w.owner.replayWarning())
 	}
 	if w.dependsOnHome {
 		fix = d.withHomeFirst(w.owner, fix)

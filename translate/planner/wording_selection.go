@@ -212,7 +212,7 @@ func (u unlistedGroups) describe(d *Draft) message {
 		reason += fmt.Sprintf("; MirrorMaker 2 has checkpoints for %s, which were not listed", strings.Join(shown, ", "))
 	}
 	if more := len(u.checkpointed) - maxListed; more > 0 {
-		reason += fmt.Sprintf(" (and for %d more)", more)
+		reason += fmt.Sprintf(" (and for %s more)", finding.FormatCount(more))
 	}
 	return message{
 		reason: reason,

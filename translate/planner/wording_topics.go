@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 )
 
@@ -135,7 +136,8 @@ func (u unmatchedTopic) describe(d *Draft) message {
 		m.reason += fmt.Sprintf("%s contains no records on %s", u.topic, d.from.Alias)
 	default:
 		fields := cmp.Or(d.sel.Options.MatchFields, "key,value")
-		m.reason += fmt.Sprintf("%d of %d sampled records match in %s", sample.MatchingRecords, sample.TargetRecords, fields)
+		m.reason += fmt.Sprintf("%s of %s sampled records match in %s",
+			finding.FormatCount(sample.MatchingRecords), finding.FormatCount(sample.TargetRecords), fields)
 	}
 	return m
 }

@@ -85,9 +85,9 @@ func (m misplacedRecords) describe(d *Draft) message {
 func (e earlierRecords) describe(d *Draft) message {
 	return message{
 		topics: e.topics,
-		reason: fmt.Sprintf("there are target-only records below the offsets in %s (%d found below one offset): they were there "+
+		reason: fmt.Sprintf("there are target-only records below the offsets in %s (%s found below one offset): they were there "+
 			"before replication began, and consumers will not read them. They are skipped unless the groups consumed them on %s",
-			abbreviatedList(e.topics), e.most, d.to.Alias),
+			abbreviatedList(e.topics), finding.FormatCount(e.most), d.to.Alias),
 		fix: adviseLowerOffsets(),
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 	"time"
 
@@ -62,7 +61,7 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 		ids = append(ids, p.Groups[i].TargetGroup)
 	}
 	if len(ids) > 0 {
-		m.addLine("Groups", "%d of %d groups (%s)", len(ids), max(p.Scope.TotalGroups, len(ids)), formatIDs(ids))
+		m.addLine("Groups", "%s of %s groups (%s)", finding.FormatCount(len(ids)), finding.FormatCount(max(p.Scope.TotalGroups, len(ids))), formatIDs(ids))
 	}
 	if all.set > 0 {
 		m.addLine("Without the plan", "duplicates: %s; skipped: %s", all.formatCurrentDuplicates(), all.skippedNow)
@@ -98,9 +97,10 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		c := groupImpact(g)
-		row := []string{g.TargetGroup, strconv.Itoa(c.partitions), strconv.Itoa(c.set), c.formatCurrentDuplicates(), c.formatDuplicates(), c.evidence.skippedCell(c.skipped)}
+		row := []string{g.TargetGroup, finding.FormatCount(c.partitions), finding.FormatCount(c.set), c.formatCurrentDuplicates(), c.formatDuplicates(),
+			c.evidence.skippedCell(c.skipped)}
 		if g.Action == plan.ActionRefused {
-			row = []string{g.TargetGroup, strconv.Itoa(c.partitions), "refused " + g.RefusalCode.String(), "-", "-", "-"}
+			row = []string{g.TargetGroup, finding.FormatCount(c.partitions), "refused " + g.RefusalCode.String(), "-", "-", "-"}
 		}
 		m.rows = append(m.rows, row)
 	}
@@ -114,14 +114,14 @@ func (m *report) brief(w io.Writer, s term.Screen) error {
 	room := briefLines - 1 - min(len(m.steps), 3)
 	for i, l := range m.lines {
 		if i == room-1 && len(m.lines) > room {
-			line(fmt.Sprintf("And: %d more lines; omit -o brief to see them.", len(m.lines)-i))
+			line(fmt.Sprintf("And: %s more lines; omit -o brief to see them.", finding.FormatCount(len(m.lines)-i)))
 			break
 		}
 		line(l.label + ": " + l.text)
 	}
 	for i, x := range m.steps {
 		if i == 2 && len(m.steps) > 3 {
-			line(fmt.Sprintf("Then: %d more steps; omit -o brief to see them in order.", len(m.steps)-i))
+			line(fmt.Sprintf("Then: %s more steps; omit -o brief to see them in order.", finding.FormatCount(len(m.steps)-i)))
 			break
 		}
 		line(strings.TrimSpace("Do: " + x.text + " " + strings.Join(x.lines, " ")))
@@ -143,7 +143,7 @@ func (m *report) markdown(w io.Writer, command string) error {
 		b.WriteByte('\n')
 		for i, r := range m.rows {
 			if i > maxMarkdownRows {
-				fmt.Fprintf(&b, "\n%d more groups, not shown here.\n", len(m.rows)-i)
+				fmt.Fprintf(&b, "\n%s more groups, not shown here.\n", finding.FormatCount(len(m.rows)-i))
 				break
 			}
 			cells := make([]string, len(r))

@@ -21,7 +21,8 @@ func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 		{p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}
 	sum := fmt.Sprintf("%s would be written%s", finding.CountWithNoun(p.Written, "offset"), others)
 	if moved := countChangedSinceWrite(out); moved > 0 {
-		verdict.style, sum = term.StyleWarning, fmt.Sprintf("%s at the time of the run; %d changed since (translate verify shows how)", sum, moved)
+		verdict.style, sum = term.StyleWarning, fmt.Sprintf("%s at the time of the run; %s changed since (translate verify shows how)",
+			sum, finding.FormatCount(moved))
 	}
 	t.writeOutcomeHeadline(verdict, "dry run: nothing was written on "+formatCluster(out.Cluster), sum)
 	if err := t.outcomeDetails(out, t.dryRunRows); err != nil {

@@ -130,7 +130,7 @@ func (e evidence) remarks(p *plan.Plan) (out string) {
 		out += fmt.Sprintf(". %s assumptions concern up to %s of a partition", which, finding.CountWithNoun(int(e.assumedOffsets), "offset"))
 	}
 	if e.sampleSpacing > 0 {
-		out += fmt.Sprintf(". Record order was sampled, which detects a misplaced range of %d offsets or more", e.sampleSpacing)
+		out += fmt.Sprintf(". Record order was sampled, which detects a misplaced range of %s offsets or more", finding.FormatCount(e.sampleSpacing))
 		if !p.From.Lost {
 			out += "; raise --read-budget to check all of it"
 		}

@@ -18,7 +18,7 @@ func TestSummaryClaimsNoMoreThanWeakestRow(t *testing.T) {
 		{proof.Grade{}, "unverified", "unverified. Evidence: 2 proved, 1 unverified."},
 		{proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeInOrder, SampleSpacing: 4096}, "0 assumed",
 			"0 (evidence: 2 proved, 1 assumed), unless: - the replicator reordered records, or is replicating a range again " +
-				"Record order was sampled, which detects a misplaced range of 4096 offsets or more; raise --read-budget to check all of it."},
+				"Record order was sampled, which detects a misplaced range of 4,096 offsets or more; raise --read-budget to check all of it."},
 	} {
 		p := base(t)
 		p.Groups[1].Rows[0].Grade = c.grade

@@ -20,7 +20,7 @@ func TestLagReplacesOnlyARangeThatSaysNothing(t *testing.T) {
 	totals.Add(row(plan.ByCheckpoint, 0, 500))
 	for isSourceLost, want := range map[bool]string{
 		false: "7-106, and an unknown part of the lag on b in the other partitions, 500 offsets",
-		true:  "at least 7; at most the lag on b, 1500 offsets",
+		true:  "at least 7; at most the lag on b, 1,500 offsets",
 	} {
 		if got := DescribeUncounted(totals, "b", isSourceLost); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -24,7 +24,7 @@ func (c countRange) String() string {
 	case c.unbounded && c.low == 0:
 		return "unknown"
 	case c.unbounded:
-		return fmt.Sprintf("at least %d", c.low)
+		return fmt.Sprintf("at least %s", finding.FormatCount(c.low))
 	}
 	return FormatRange(c.low, c.high)
 }
@@ -137,7 +137,7 @@ type labeledCounts []struct {
 func (l labeledCounts) String() (out string) {
 	for _, x := range l {
 		if x.n > 0 {
-			out += fmt.Sprintf(", %d %s", x.n, x.what)
+			out += fmt.Sprintf(", %s %s", finding.FormatCount(x.n), x.what)
 		}
 	}
 	return out

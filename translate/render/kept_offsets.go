@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -24,7 +25,7 @@ func KeptLabel(kept plan.KeptOffsets) string {
 		return leftByMM2
 	}
 	if kept.LeftByMM2 > 0 {
-		return fmt.Sprintf("%s (%d %s)", alreadySet, kept.LeftByMM2, KeptLabel(plan.KeptOffsets{LeftByMM2: kept.LeftByMM2}))
+		return fmt.Sprintf("%s (%s %s)", alreadySet, finding.FormatCount(kept.LeftByMM2), KeptLabel(plan.KeptOffsets{LeftByMM2: kept.LeftByMM2}))
 	}
 	return alreadySet
 }

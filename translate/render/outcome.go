@@ -128,7 +128,7 @@ func (t *printer) partitionTotals(out *apply.Outcome) string {
 		{p.Refused, "refused"}, {p.Failed, "failed"}, {p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}.String()
 	sum := "offsets: " + cmp.Or(strings.TrimPrefix(counts, ", "), "none to write")
 	if moved := countChangedSinceWrite(out); moved > 0 {
-		sum += fmt.Sprintf("; %d of them changed since", moved)
+		sum += fmt.Sprintf("; %s of them changed since", finding.FormatCount(moved))
 	}
 	return sum
 }
@@ -150,14 +150,15 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 			return fmt.Sprintf("%s: only partly completed %s", codes.PartlyApplied, where)
 		}
 		if g.Unknown > 0 {
-			return fmt.Sprintf("%s: %d of %d groups are known to be as planned %s; the outcome of %d is unknown", codes.PartlyApplied,
-				len(out.Groups)-bad, len(out.Groups), where, g.Unknown)
+			return fmt.Sprintf("%s: %s of %s groups are known to be as planned %s; the outcome of %s is unknown", codes.PartlyApplied,
+				finding.FormatCount(len(out.Groups)-bad), finding.FormatCount(len(out.Groups)), where, finding.FormatCount(g.Unknown))
 		}
 		if len(out.Groups) == 1 && bad == 1 {
 			return fmt.Sprintf("%s: the group is not fully as planned %s", codes.PartlyApplied, where)
 		}
 		not := map[bool]string{true: "is not", false: "are not"}[bad == 1]
-		return fmt.Sprintf("%s: %d of %d groups are as planned %s, %d %s", codes.PartlyApplied, len(out.Groups)-bad, len(out.Groups), where, bad, not)
+		return fmt.Sprintf("%s: %s of %s groups are as planned %s, %s %s",
+			codes.PartlyApplied, finding.FormatCount(len(out.Groups)-bad), finding.FormatCount(len(out.Groups)), where, finding.FormatCount(bad), not)
 	case !out.Wrote:
 		return "nothing to write " + where
 	case out.Command == "rollback":
@@ -183,7 +184,7 @@ func groupsAre(groups int) string {
 	if groups == 1 {
 		return "1 group is"
 	}
-	return fmt.Sprintf("%d groups are", groups)
+	return fmt.Sprintf("%s groups are", finding.FormatCount(groups))
 }
 
 func (t *printer) writeFailedGroups(out *apply.Outcome) {

@@ -66,14 +66,14 @@ func (r groupRow) toSetCell() string {
 	if r.group.Action == plan.ActionRefused {
 		return "refused"
 	}
-	return strconv.Itoa(r.set)
+	return finding.FormatCount(r.set)
 }
 
 func (r groupRow) duplicatesCell() string {
 	return formatChange(r.formatCurrentDuplicates(), r.formatDuplicates())
 }
 
-func (r groupRow) lagCell() string { return strconv.FormatInt(r.duplicates.Lag, 10) }
+func (r groupRow) lagCell() string { return finding.FormatCount(r.duplicates.Lag) }
 
 // ageCell gives the age of the group's oldest source offset.
 func (r groupRow) ageCell() string {

@@ -122,7 +122,7 @@ func (t *printer) firstLines(lines []string) []string {
 	if t.opts.Verbose || len(lines) <= maxRemarks {
 		return lines
 	}
-	return append(lines[:maxRemarks:maxRemarks], fmt.Sprintf("… %d more (-v)", len(lines)-maxRemarks))
+	return append(lines[:maxRemarks:maxRemarks], fmt.Sprintf("… %s more (-v)", finding.FormatCount(len(lines)-maxRemarks)))
 }
 
 func (t *printer) writeDetails() error {
@@ -162,14 +162,14 @@ const (
 func (t *printer) writeRefusals(rs []refusalGroup) {
 	for i, r := range rs {
 		if i == maxReasons {
-			t.label("", term.StylePlain, fmt.Sprintf("%d more reasons: -v", len(rs)-i))
+			t.label("", term.StylePlain, fmt.Sprintf("%s more reasons: -v", finding.FormatCount(len(rs)-i)))
 			break
 		}
 		t.Blank()
 		t.label("Refused", term.StyleError, fmt.Sprintf("%s (%s)", formatIDs(r.groups), r.code))
 		because := r.because
 		if r.more > 0 {
-			because += fmt.Sprintf(" (-v shows %d more like this)", r.more)
+			because += fmt.Sprintf(" (-v shows %s more like this)", finding.FormatCount(r.more))
 		}
 		t.label("  Cause", term.StylePlain, because)
 		if r.next != "" {
@@ -221,10 +221,10 @@ func describeProblems(r *plan.Row) string {
 		out = append(out, FormatRange(low, high)+" skipped")
 	}
 	if r.DeletedOnTarget > 0 {
-		out = append(out, fmt.Sprintf("%s%d deleted", upToPrefix(r), r.DeletedOnTarget))
+		out = append(out, fmt.Sprintf("%s%s deleted", upToPrefix(r), finding.FormatCount(r.DeletedOnTarget)))
 	}
 	if r.Unreplicated > 0 {
-		out = append(out, fmt.Sprintf("%d unreplicated", r.Unreplicated))
+		out = append(out, fmt.Sprintf("%s unreplicated", finding.FormatCount(r.Unreplicated)))
 	}
 	if r.MaxMissing > 0 {
 		out = append(out, FormatRange(r.Missing, r.MaxMissing)+" missing")
@@ -306,7 +306,7 @@ func absentRecords(p *plan.Plan) string {
 		}
 	}
 	if onBoth > 0 {
-		text += fmt.Sprintf(". Unconsumed records that neither cluster has any more: up to %d", onBoth)
+		text += fmt.Sprintf(". Unconsumed records that neither cluster has any more: up to %s", finding.FormatCount(onBoth))
 	}
 	return text
 }
@@ -314,7 +314,7 @@ func absentRecords(p *plan.Plan) string {
 // laterDuplicates reports records that were consumed but not yet replicated. They become duplicates once they reach the target.
 func laterDuplicates(p *plan.Plan) string {
 	if n := p.Summary.Unreplicated; n > 0 {
-		return fmt.Sprintf(", and %d more when replication catches up", n)
+		return fmt.Sprintf(", and %s more when replication catches up", finding.FormatCount(n))
 	}
 	return ""
 }

@@ -93,7 +93,8 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 	t := newPrinter(p, o)
 	all := positionsOf(p)
 	word, style := GrouplessVerdict(p)
-	t.writeHeadline(t.labelColumn(word, style), fmt.Sprintf("%s->%s: %d of %s translated. Nothing was written.", p.From.Alias, p.To.Alias, p.Summary.ToCommit, finding.CountWithNoun(len(all), "offset")))
+	t.writeHeadline(t.labelColumn(word, style), fmt.Sprintf("%s->%s: %s of %s translated. Nothing was written.",
+		p.From.Alias, p.To.Alias, finding.FormatCount(p.Summary.ToCommit), finding.CountWithNoun(len(all), "offset")))
 	for _, f := range p.Findings[:min(len(p.Findings), maxListed)] {
 		t.writeFinding(&f)
 	}

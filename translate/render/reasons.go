@@ -123,8 +123,8 @@ func (t *printer) writeReason(rs []reason, x *groupsByKey[reason]) {
 		t.Line(mark + t.Screen.ApplyStyle(term.StyleBold, names) + "  " + what)
 	}
 	if !t.opts.Verbose && len(rs) > 1 {
-		rs = []reason{{because: fmt.Sprintf("%s (-v shows %d more like "+
-			"this)", rs[0].because, len(rs)-1), next: rs[0].next}}
+		rs = []reason{{because: fmt.Sprintf("%s (-v shows %s more like "+
+			"this)", rs[0].because, finding.FormatCount(len(rs)-1)), next: rs[0].next}}
 	}
 	for i, r := range rs {
 		if len(rs) > 1 {
@@ -149,7 +149,7 @@ func adviceForCode(p *plan.Plan, code string) string {
 func formatIDs(ids []string) string {
 	ids = slices.Compact(slices.Clone(ids))
 	if len(ids) > 5 {
-		return strings.Join(ids[:5], ", ") + fmt.Sprintf(" and %d more", len(ids)-5)
+		return strings.Join(ids[:5], ", ") + fmt.Sprintf(" and %s more", finding.FormatCount(len(ids)-5))
 	}
 	return strings.Join(ids, ", ")
 }

@@ -264,7 +264,7 @@ func TestCellNotation(t *testing.T) {
 }
 
 func TestDeletedOffsetsThatMayHoldNoRecords(t *testing.T) {
-	for certain, want := range map[int64]string{700: "up to 2262 deleted", 2262: "2262 deleted"} {
+	for certain, want := range map[int64]string{700: "up to 2,262 deleted", 2262: "2,262 deleted"} {
 		var r plan.Row
 		r.MinDeleted, r.DeletedOnTarget = certain, 2262
 		if got := describeProblems(&r); got != want {

@@ -115,7 +115,7 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 				d.text = keptSentence(p)
 			}
 		}
-		d.text += fmt.Sprintf("%s; %d of %s still active on %s", labeledCounts{{s.Refused, "refused"}}, len(running),
+		d.text += fmt.Sprintf("%s; %s of %s still active on %s", labeledCounts{{s.Refused, "refused"}}, finding.FormatCount(len(running)),
 			finding.CountWithNoun(s.Groups, "group"), p.From.Alias)
 		d.active = formatIDs(running)
 	case willBeOverwritten(p):
@@ -123,7 +123,8 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 		d.text = fmt.Sprintf("%s to set on %s%s, but MirrorMaker 2 would undo that", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias, labeledCounts{{s.Refused, "refused"}})
 	case s.Refused > 0:
 		d.status, d.style = "PLAN", term.StyleWarning
-		d.text = fmt.Sprintf("%s to set on %s, %d refused. Not applied yet", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias, s.Refused)
+		d.text = fmt.Sprintf("%s to set on %s, %s refused. Not applied yet",
+			finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias, finding.FormatCount(s.Refused))
 	default:
 		d.status, d.style, d.text = "PLAN", term.StyleSuccess, fmt.Sprintf("%s to set on %s. Not applied yet", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias)
 	}
@@ -140,7 +141,7 @@ func offsetsAre(n int) string {
 	if n == 1 {
 		return "1 offset is"
 	}
-	return fmt.Sprintf("%d offsets are", n)
+	return fmt.Sprintf("%s offsets are", finding.FormatCount(n))
 }
 
 func hasLoop(p *plan.Plan) bool {

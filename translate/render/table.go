@@ -185,12 +185,12 @@ func formatAction(r *plan.Row) string {
 		out += " " + r.RefusalCode.String()
 	case r.Action == plan.ActionLeaveUnchanged:
 	case r.ClampNote != "" && r.DeletedOnTarget > 0:
-		out += fmt.Sprintf(", %s%d deleted", upToPrefix(r), r.DeletedOnTarget)
+		out += fmt.Sprintf(", %s%s deleted", upToPrefix(r), finding.FormatCount(r.DeletedOnTarget))
 	case r.ClampNote != "":
 		out += ", " + r.ClampNote
 	}
 	if r.Unreplicated > 0 {
-		out += fmt.Sprintf(", %d unreplicated", r.Unreplicated)
+		out += fmt.Sprintf(", %s unreplicated", finding.FormatCount(r.Unreplicated))
 	}
 	if r.SourceOffsetAgeMs > 0 && r.SourceOrigin != "committed" {
 		out += fmt.Sprintf(", from %s (%s old)", labelOf(r.SourceOrigin), finding.FormatAge(r.SourceOffsetAgeMs))

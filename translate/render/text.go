@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -53,17 +52,17 @@ func PlanSummaryLine(p *plan.Plan) string {
 	}
 	duplicates := FormatRange(s.Duplicates, s.MaxDuplicates) + " duplicates"
 	if all := planImpact(p).duplicates; !all.AreCounted() {
-		duplicates = fmt.Sprintf("duplicates unknown (lag %d)", all.Lag)
+		duplicates = fmt.Sprintf("duplicates unknown (lag %s)", finding.FormatCount(all.Lag))
 	}
-	out := fmt.Sprintf("%d to set, %d %s, %d refused, %s, %s skipped",
-		s.ToCommit, s.AlreadyCorrect, KeptLabel(p.KeptOffsets()), s.Refused, duplicates, skipped)
+	out := fmt.Sprintf("%s to set, %s %s, %s refused, %s, %s skipped",
+		finding.FormatCount(s.ToCommit), finding.FormatCount(s.AlreadyCorrect), KeptLabel(p.KeptOffsets()), finding.FormatCount(s.Refused), duplicates, skipped)
 	for _, x := range []struct {
 		n          int64
 		most, what string
 	}{{int64(s.LeftUnchanged), "", "left unchanged"}, {s.DeletedOnTarget, most, "deleted on target"}, {s.Unreplicated, "", "not yet replicated"},
 		{int64(s.EvidenceLevels.Assumed), "", "assumed"}, {int64(s.EvidenceLevels.Unverified), "", "unverified"}} {
 		if x.n > 0 {
-			out += fmt.Sprintf(", %s%d %s", x.most, x.n, x.what)
+			out += fmt.Sprintf(", %s%s %s", x.most, finding.FormatCount(x.n), x.what)
 		}
 	}
 	if s.Unknown.NotMirrored != "" {
@@ -113,18 +112,18 @@ func ImpactWithoutPlanLine(p *plan.Plan) string {
 		return fmt.Sprintf("now on %s: no committed offsets (%s)", p.To.Alias, of)
 	}
 	if without > 0 {
-		of += fmt.Sprintf("; %d without an offset", without)
+		of += fmt.Sprintf("; %s without an offset", finding.FormatCount(without))
 	}
 	cost := func(low, high int64) string {
 		return countRange{low, high, uncounted > 0}.String()
 	}
 	if uncounted > 0 {
-		of += fmt.Sprintf("; %d not counted", uncounted)
+		of += fmt.Sprintf("; %s not counted", finding.FormatCount(uncounted))
 	}
 	skips := cost(skipped, skipped)
 	switch {
 	case skippedUpTo > skipped && skipped > 0:
-		skips = fmt.Sprintf("at least %d", skipped)
+		skips = fmt.Sprintf("at least %s", finding.FormatCount(skipped))
 	case skippedUpTo > skipped:
 		skips = "unknown"
 	}
@@ -134,9 +133,9 @@ func ImpactWithoutPlanLine(p *plan.Plan) string {
 // FormatRange returns "3" or "3-12".
 func FormatRange(low, high int64) string {
 	if high > low {
-		return fmt.Sprintf("%d-%d", low, high)
+		return fmt.Sprintf("%s-%s", finding.FormatCount(low), finding.FormatCount(high))
 	}
-	return strconv.FormatInt(low, 10)
+	return finding.FormatCount(low)
 }
 
 type printer struct {
@@ -208,7 +207,7 @@ func (t *printer) writeScope() {
 	if p.Direction == "reverse" {
 		groups = finding.CountWithNoun(p.Scope.TotalGroups, "group") + " on " + p.From.Alias
 	}
-	t.writeWrapped("", 0, fmt.Sprintf("scope: %d of %s, rule: %s", p.Scope.Groups, groups, p.Scope.Rule))
+	t.writeWrapped("", 0, fmt.Sprintf("scope: %s of %s, rule: %s", finding.FormatCount(p.Scope.Groups), groups, p.Scope.Rule))
 	way := fmt.Sprintf("offsets from %s, to be written to %s, flow %s", formatCluster(p.From), formatCluster(p.To), p.Flow)
 	if p.Direction == "reverse" {
 		way += ", in reverse"
@@ -253,7 +252,7 @@ func (t *printer) writeNotCompared() {
 			t.Blank()
 		}
 		if i == 3 {
-			t.Line(fmt.Sprintf("%d more reasons: -v", len(order)-i))
+			t.Line(fmt.Sprintf("%s more reasons: -v", finding.FormatCount(len(order)-i)))
 			break
 		}
 		t.Line(fmt.Sprintf("Records could not be used to translate %s:", finding.CountWithNoun(at[key], "partition")))
@@ -333,7 +332,7 @@ func (t *printer) writeExcluded() {
 
 func andMore(n int, s term.Screen) string {
 	if n > 0 {
-		return fmt.Sprintf(", %s %d more", s.Ellipsis(), n)
+		return fmt.Sprintf(", %s %s more", s.Ellipsis(), finding.FormatCount(n))
 	}
 	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -16,7 +17,7 @@ func (t *printer) writeTopicPairs() {
 			t.Blank()
 		}
 		if i == maxTopicPairs && !t.opts.Verbose {
-			t.label("", term.StylePlain, fmt.Sprintf("%d more topics: -v", len(t.plan.TopicPairs)-i))
+			t.label("", term.StylePlain, fmt.Sprintf("%s more topics: -v", finding.FormatCount(len(t.plan.TopicPairs)-i)))
 			break
 		}
 		line := fmt.Sprintf("%s -> %s (by %s): same %s", c.Topic, c.TargetTopic, c.PairedBy, strings.ReplaceAll(c.ComparedFields, ",", ", "))

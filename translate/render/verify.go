@@ -30,9 +30,9 @@ func (v *VerificationWithPlan) headline() (word string, style term.Style, text s
 	case v.Refusal != nil:
 		return "REFUSED", term.StyleError, fmt.Sprintf("the plan could not be verified (%s)", v.Refusal.Code)
 	case changed > 0:
-		return "BROKEN", term.StyleError, fmt.Sprintf("%d of %s not as planned%s", changed, all, on)
+		return "BROKEN", term.StyleError, fmt.Sprintf("%s of %s not as planned%s", finding.FormatCount(changed), all, on)
 	case s.Unreadable > 0:
-		return "UNKNOWN", term.StyleUnknown, fmt.Sprintf("%d of %s could not be read%s", s.Unreadable, all, on)
+		return "UNKNOWN", term.StyleUnknown, fmt.Sprintf("%s of %s could not be read%s", finding.FormatCount(s.Unreadable), all, on)
 	case len(groupRefusals(v.SourcePlan)) > 0:
 		return "PARTIAL", term.StyleWarning, "the plan refused some offsets and did not set them" + on
 	case s.AsPlanned+s.TakenOver == 0:
@@ -40,7 +40,8 @@ func (v *VerificationWithPlan) headline() (word string, style term.Style, text s
 	case s.TakenOver == 0:
 		return "DONE", term.StyleSuccess, offsetsAre(s.AsPlanned) + " as planned" + on
 	case s.AsPlanned > 0:
-		return "DONE", term.StyleSuccess, fmt.Sprintf("%s as planned%s; consumers have taken over %d more", offsetsAre(s.AsPlanned), on, s.TakenOver)
+		return "DONE", term.StyleSuccess, fmt.Sprintf("%s as planned%s; consumers have taken over %s more",
+			offsetsAre(s.AsPlanned), on, finding.FormatCount(s.TakenOver))
 	}
 	// Say "planned", not "applied": once consumers have committed, the target no longer shows where they started.
 	planned, them := all+" were planned", "them"

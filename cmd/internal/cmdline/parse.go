@@ -53,7 +53,7 @@ func SuggestName(kind string, known []string, typed string) string {
 	case n == 0:
 		return "None were found."
 	case n > some:
-		return fmt.Sprintf("Found %s and %d more.", strings.Join(known[:some], ", "), n-some)
+		return fmt.Sprintf("Found %s and %s more.", strings.Join(known[:some], ", "), finding.FormatCount(n-some))
 	}
 	return fmt.Sprintf("Found these %ss: %s.", kind, strings.Join(known, ", "))
 }

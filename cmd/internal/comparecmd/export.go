@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -113,7 +114,8 @@ func (o *compareOptions) export(ctx context.Context, report *compare.Report, sou
 	}
 	out.isWritten = true
 	if n := out.count(compare.Modified); n > 0 {
-		out.warnings = append(out.warnings, fmt.Sprintf("changed records (%d) were not exported: the target has a similar record for each", n))
+		out.warnings = append(out.warnings, fmt.Sprintf("changed records (%s) were not exported: the target has a similar record for each",
+			finding.FormatCount(n)))
 	}
 	var topics []string
 	for _, t := range out.topics {
@@ -160,8 +162,8 @@ func (o *compareOptions) printExportResult() error {
 	case !o.exported.isWritten:
 		return problem.Errorf(problem.Incomplete, "%s was not written, because the comparison failed; the report says why", o.Export)
 	}
-	o.Streams.Messagef("wrote %s: %d unreplicated and %d missing records", o.Export,
-		o.exported.count(compare.NotYetReplicated), o.exported.count(compare.Missing))
+	o.Streams.Messagef("wrote %s: %s unreplicated and %s missing records", o.Export,
+		finding.FormatCount(o.exported.count(compare.NotYetReplicated)), finding.FormatCount(o.exported.count(compare.Missing)))
 	o.SayHowToFetch(o.Export)
 	for _, warning := range o.exported.warnings {
 		o.Streams.Messagef("warning: %s", warning)

@@ -66,7 +66,7 @@ func countLeftBehind(t *compare.TopicResult, left *snapshot.LeftBehind) compare.
 }
 
 func describeLeftBehind(left *snapshot.LeftBehind, records int64) string {
-	text := fmt.Sprintf("%s left %d of these records behind. %s", finding.NameFailover(left), records, finding.DescribeExport(left))
+	text := fmt.Sprintf("%s left %s of these records behind. %s", finding.NameFailover(left), finding.FormatCount(records), finding.DescribeExport(left))
 	if left.Replay == snapshot.Replayed {
 		text += ". The operator has said that they were replayed"
 	}

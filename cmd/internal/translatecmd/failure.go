@@ -83,8 +83,8 @@ func (o *translateOptions) printReadStats(m *planning.Result) {
 		if m.Plan.Options.ByContent {
 			outcome = "could not be translated"
 		}
-		o.Streams.Messagef("%s: %d of %d offsets %s; increase --read-budget",
-			s.ExhaustedLimit, s.RequestedOffsets-s.ComparedOffsets, s.RequestedOffsets, outcome)
+		o.Streams.Messagef("%s: %s of %s offsets %s; increase --read-budget",
+			s.ExhaustedLimit, finding.FormatCount(s.RequestedOffsets-s.ComparedOffsets), finding.FormatCount(s.RequestedOffsets), outcome)
 	}
 	if !o.Verbose || s.RequestedOffsets == 0 {
 		return
@@ -92,7 +92,8 @@ func (o *translateOptions) printReadStats(m *planning.Result) {
 	var parts []string
 	for _, alias := range slices.Sorted(maps.Keys(s.UsageByCluster)) {
 		u := s.UsageByCluster[alias]
-		parts = append(parts, fmt.Sprintf("%s of records from %s (%d in %d fetches)", fetch.FormatBytes(u.Bytes), alias, u.Records, u.Fetches))
+		parts = append(parts, fmt.Sprintf("%s of records from %s (%s in %s fetches)",
+			fetch.FormatBytes(u.Bytes), alias, finding.FormatCount(u.Records), finding.FormatCount(u.Fetches)))
 	}
 	if len(parts) == 0 {
 		parts = []string{"no records"}
@@ -102,7 +103,8 @@ func (o *translateOptions) printReadStats(m *planning.Result) {
 		syncs += x.Records
 	}
 	round := func(d time.Duration) time.Duration { return d.Round(time.Millisecond) }
-	o.Streams.Messagef("read: %s, %d offset syncs; %d offsets in %d partitions, %d of them compared by "+
+	o.Streams.Messagef("read: %s, %s offset syncs; %s offsets in %s partitions, %s of them compared by "+
 		"records; time: offset syncs %v, log end offsets %v, records %v",
-		strings.Join(parts, ", "), syncs, s.RequestedOffsets, s.Partitions, s.ComparedOffsets, round(s.ReadSyncsDuration), round(s.ListOffsetsDuration), round(s.CompareDuration))
+		strings.Join(parts, ", "), finding.FormatCount(syncs), finding.FormatCount(s.RequestedOffsets), finding.FormatCount(s.Partitions),
+		finding.FormatCount(s.ComparedOffsets), round(s.ReadSyncsDuration), round(s.ListOffsetsDuration), round(s.CompareDuration))
 }

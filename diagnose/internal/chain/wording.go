@@ -42,7 +42,7 @@ func commitNote(link finding.Link) string {
 		members = finding.CountWithNoun(*link.Members, "member")
 	}
 	if link.Lag != nil {
-		lag = fmt.Sprintf("lag %d", *link.Lag)
+		lag = fmt.Sprintf("lag %s", finding.FormatCount(*link.Lag))
 	}
 	return joinNotes(members, lag)
 }

@@ -29,7 +29,7 @@ func (t *test) existingTopic() State {
 		return metIf(policy != "")
 	case steps.OnePartition:
 		if n := len(topic.Partitions); n > 1 { // KAFKA-9216, 2.6
-			return t.unmet("%s on %s has %d partitions, but a worker requires one", t.Name, t.Cluster.Alias, n)
+			return t.unmet("%s on %s has %s partitions, but a worker requires one", t.Name, t.Cluster.Alias, finding.FormatCount(n))
 		}
 		return metIf(topic.Partial == nil)
 	}

@@ -77,7 +77,7 @@ func checkRecordsBeforeStart(row flow.GroupPartition, b *Bounds) (missing *findi
 	if gap.Size() <= 0 {
 		return nil, ""
 	}
-	why += fmt.Sprintf("; %s has no record for %d of them", f.Target, gap.Size())
+	why += fmt.Sprintf("; %s has no record for %s of them", f.Target, finding.FormatCount(gap.Size()))
 	least := max(gap.MissingFrom(from, row.HoleExcuse()).Min, min(gap.Size(), compared.Absent.Dropped.Min))
 	if least == 0 || !row.HoleExcuse().ExpectsEveryRecord() {
 		return nil, why + ", which transactions, compaction or a transform may explain; mm2doctor compare shows whether any is missing"

@@ -42,7 +42,7 @@ func (p *printer) writeSaved() {
 		field("also", strings.Join(others, ", ")+" (-v)")
 	}
 	if missing := p.Counts[compare.Missing] - p.LeftBehind; missing > 0 {
-		field("missing", fmt.Sprintf("The replicator has passed %d of them, so do not wait for those. See its log.", missing))
+		field("missing", fmt.Sprintf("The replicator has passed %s of them, so do not wait for those. See its log.", finding.FormatCount(missing)))
 	}
 	next := "Replay " + p.CompleteExport + " if consumers need them."
 	if p.Counts[compare.NotYetReplicated] > 0 {
@@ -59,10 +59,10 @@ func (p *printer) savedByTopic() string {
 
 	var parts []string
 	for _, t := range topics[:min(len(topics), maxTopics)] {
-		parts = append(parts, fmt.Sprintf("%s %d", t.Topic, countSaved(t.Counts)))
+		parts = append(parts, fmt.Sprintf("%s %s", t.Topic, finding.FormatCount(countSaved(t.Counts))))
 	}
 	if len(topics) > maxTopics {
-		parts = append(parts, fmt.Sprintf("and %d more (-v)", len(topics)-maxTopics))
+		parts = append(parts, fmt.Sprintf("and %s more (-v)", finding.FormatCount(len(topics)-maxTopics)))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -143,7 +143,7 @@ func (p *printer) formatCounts(c compare.RecordCounts) (parts []string) {
 		if c[kind] == 0 {
 			continue
 		}
-		part := fmt.Sprintf("%d %s", c[kind], StatusPhrase(kind))
+		part := fmt.Sprintf("%s %s", finding.FormatCount(c[kind]), StatusPhrase(kind))
 		if kind == compare.Duplicated {
 			part = finding.CountWithNoun(c[kind], "duplicate")
 		}
@@ -181,7 +181,7 @@ func recordsRead(t compare.TopicResult, side func(compare.PartitionResult) *comp
 	for _, p := range t.Partitions {
 		if e := side(p); e != nil {
 			n += e.Records
-			text = fmt.Sprint(n)
+			text = finding.FormatCount(n)
 		}
 	}
 	return text
@@ -217,13 +217,14 @@ func (p *printer) writeTopic(t compare.TopicResult) {
 	}
 	for i, doubt := range t.InconclusiveReasons {
 		if i == maxRanges && !p.Verbose {
-			p.writeLabeledLine("", term.StylePlain, fmt.Sprintf("and %d more (-v)", len(t.InconclusiveReasons)-i))
+			p.writeLabeledLine("", term.StylePlain, fmt.Sprintf("and %s more (-v)", finding.FormatCount(len(t.InconclusiveReasons)-i)))
 			break
 		}
 		p.writeLabeledLine("unknown", term.StyleUnknown, doubt)
 	}
 	if s := t.Sample; s != nil {
-		text := fmt.Sprintf("%s of up to %d offsets (random ones, and the ends of each partition), out of %d offsets", finding.CountWithNoun(s.Blocks, "block"), s.BlockSize, s.Offsets)
+		text := fmt.Sprintf("%s of up to %s offsets (random ones, and the ends of each partition), out of %s offsets",
+			finding.CountWithNoun(s.Blocks, "block"), finding.FormatCount(s.BlockSize), finding.FormatCount(s.Offsets))
 		if s.MaxFaultyFraction > 0 {
 			text += fmt.Sprintf(". With 95%% confidence, that rules out missing or changed records in more than %g%% of all blocks; a larger --sample lowers this figure", math.Ceil(s.MaxFaultyFraction*1e4)/100)
 		}

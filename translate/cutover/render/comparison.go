@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	comparerender "github.com/mm2doctor/mm2doctor/translate/compare/render"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -54,7 +54,7 @@ func describeDifferences(counts compare.RecordCounts) string {
 			parts = append(parts, fmt.Sprintf("%s aborted on the source but readable on the target",
 				count(int(n), "record")))
 		} else if n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, comparerender.StatusPhrase(status)))
+			parts = append(parts, fmt.Sprintf("%s %s", finding.FormatCount(n), comparerender.StatusPhrase(status)))
 		}
 	}
 	if len(parts) == 0 {
@@ -67,7 +67,7 @@ func comparisonTable(title string, c *history.Comparison) layout.Section {
 	s := layout.Section{Title: title + ": records", Columns: []string{"topic", "differences", "same", "verdict"}}
 	for _, t := range c.Topics {
 		differences := strings.Join(append([]string{describeDifferences(t.Counts)}, t.InconclusiveReasons...), "; ")
-		s.Rows = append(s.Rows, []string{t.Topic, differences, strconv.FormatInt(t.Counts[compare.Same], 10), string(t.Verdict)})
+		s.Rows = append(s.Rows, []string{t.Topic, differences, finding.FormatCount(t.Counts[compare.Same]), string(t.Verdict)})
 	}
 	return s
 }

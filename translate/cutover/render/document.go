@@ -3,11 +3,11 @@ package render
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -88,9 +88,10 @@ func originFields(m *history.Move) []layout.Field {
 	}
 	if m.IsWritten() && !m.IsProducersOnly() {
 		fields = append(fields, layout.Field{Label: "offsets", Text: fmt.Sprintf(
-			"%d written and read back, %d %s; %s. The counts come from plan %s; "+
+			"%s written and read back, %s %s; %s. The counts come from plan %s; "+
 				"the applications were not audited.",
-			m.Offsets.Written, m.Offsets.Partitions-m.Offsets.Written, storedKeptLabel(m.Offsets), describeCounts(m.Offsets), m.PlanDigest)})
+			finding.FormatCount(m.Offsets.Written), finding.FormatCount(m.Offsets.Partitions-m.Offsets.Written), storedKeptLabel(m.Offsets),
+			describeCounts(m.Offsets), m.PlanDigest)})
 	}
 	return fields
 }
@@ -171,7 +172,7 @@ func groupTable(title string, m *history.Move) layout.Section {
 		}
 		if sum := g.Offsets; sum != nil {
 			skipped := skippedCell(sum) + missingSuffix(sum)
-			copy(row[3:], []string{strconv.Itoa(sum.Partitions), duplicatesCell(sum), skipped, describeEvidence(sum)})
+			copy(row[3:], []string{finding.FormatCount(sum.Partitions), duplicatesCell(sum), skipped, describeEvidence(sum)})
 		}
 		s.Rows = append(s.Rows, row)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -25,7 +26,7 @@ func drillVerdict(w *history.Wave) (word string, style term.Style, text string) 
 		return "PARTIAL", term.StyleWarning, fmt.Sprintf("wave %s: the drill is under way; %s can be tested on %q", w.Name, groups, standby)
 	}
 	resumed := slices.DeleteFunc(slices.Clone(m.Groups), func(g history.GroupMove) bool { return g.Resumed.IsZero() })
-	return "DONE", term.StyleSuccess, fmt.Sprintf("wave %s: %d of %s resumed on %q in the drill", w.Name, len(resumed), groups, standby)
+	return "DONE", term.StyleSuccess, fmt.Sprintf("wave %s: %s of %s resumed on %q in the drill", w.Name, finding.FormatCount(len(resumed)), groups, standby)
 }
 
 // drillFields says what a drill has left on the standby. It is empty until the drill ends.
@@ -38,7 +39,7 @@ func drillFields(m *history.Move, o Options) (fields []layout.Field) {
 	}
 	var grown []string
 	for _, topic := range slices.Sorted(maps.Keys(m.Drill.Produced)) {
-		grown = append(grown, fmt.Sprintf("%s (up to %d)", topic, m.Drill.Produced[topic]))
+		grown = append(grown, fmt.Sprintf("%s (up to %s)", topic, finding.FormatCount(m.Drill.Produced[topic])))
 	}
 	if len(grown) > 0 {
 		add("produced", "These topics on %q got records during the drill: %s. Consumers get them after a failover, "+

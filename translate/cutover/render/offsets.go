@@ -11,9 +11,9 @@ import (
 )
 
 func describeTranslatable(sum *history.Offsets) string {
-	text := fmt.Sprintf("%d can be translated", sum.Partitions-sum.Initial)
+	text := fmt.Sprintf("%s can be translated", finding.FormatCount(sum.Partitions-sum.Initial))
 	if sum.Initial > 0 {
-		text += fmt.Sprintf(", and %d set in partitions that are new to the groups", sum.Initial)
+		text += fmt.Sprintf(", and %s set in partitions that are new to the groups", finding.FormatCount(sum.Initial))
 	}
 	return text
 }
@@ -44,7 +44,7 @@ func describeEvidence(sum *history.Offsets) string {
 		case len(parts) == 0:
 			parts = append(parts, count(level.n, "offset")+" "+level.name)
 		default:
-			parts = append(parts, fmt.Sprintf("%d %s", level.n, level.name))
+			parts = append(parts, fmt.Sprintf("%s %s", finding.FormatCount(level.n), level.name))
 		}
 	}
 	return strings.Join(parts, ", ")
@@ -129,7 +129,7 @@ func describeLastLag(lag *history.LastKnownLag, source string) string {
 	text += fmt.Sprintf("The last known replication lag was about %s, at %s",
 		count(int(lag.Offsets), "record"), formatTime(lag.Time))
 	if lag.Partitions < lag.TotalPartitions {
-		text += fmt.Sprintf(", in %d of %d partitions", lag.Partitions, lag.TotalPartitions)
+		text += fmt.Sprintf(", in %s of %s partitions", finding.FormatCount(lag.Partitions), finding.FormatCount(lag.TotalPartitions))
 	}
 	return text
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -119,7 +120,7 @@ func describeResumed(m *history.Move, o Options) string {
 	}
 
 	resumed := len(m.Groups) - len(idle) - len(standing)
-	text := fmt.Sprintf("%d of %s resumed on %q", resumed, count(len(m.Groups), "group"), m.To.Alias)
+	text := fmt.Sprintf("%s of %s resumed on %q", finding.FormatCount(resumed), count(len(m.Groups), "group"), m.To.Alias)
 	if len(untried) > 0 {
 		text += ". No record waits for these, so only their joining was seen: " + o.names(untried)
 	}

@@ -15,7 +15,7 @@ import (
 func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.LastKnownLag, m *history.Move) {
 	text := fmt.Sprintf("set %s on %q", count(sum.Written, "offset"), m.To.Alias)
 	if kept := sum.Partitions - sum.Written; kept > 0 {
-		text += fmt.Sprintf("; %d %s", kept, planrender.KeptLabel(sum.Kept))
+		text += fmt.Sprintf("; %s %s", finding.FormatCount(kept), planrender.KeptLabel(sum.Kept))
 	}
 	if c.IsDryRun {
 		text = "as of now, " + text
@@ -87,7 +87,7 @@ func summarizeLastLag(lag *history.LastKnownLag, now time.Time) string {
 	age := formatAge(lag.Time, now)
 	text := fmt.Sprintf("unknown; %s ago, the replication lag was about %s", age, count(int(lag.Offsets), "record"))
 	if lag.Partitions < lag.TotalPartitions {
-		text += fmt.Sprintf(" (%d of %d partitions known)", lag.Partitions, lag.TotalPartitions)
+		text += fmt.Sprintf(" (%s of %s partitions known)", finding.FormatCount(lag.Partitions), finding.FormatCount(lag.TotalPartitions))
 	}
 	return text
 }

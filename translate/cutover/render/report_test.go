@@ -30,7 +30,7 @@ func TestReportOfAStoredWave(t *testing.T) {
 	}
 	for _, text := range []string{page.String(), markdown.String()} {
 		for _, want := range []string{"DONE", "groups moved from", "bastion", "wYeDdWK83tcrMzf79SOQiA", "9S9CtaAwxComsJE0tk0Y4Q",
-			"57 s", "20402 records identical",
+			"57 s", "20,402 records identical",
 			"7 written and read back, 80 already correct", "run w3 --reverse"} {
 			if !strings.Contains(text, want) || strings.Contains(text, "<b>|x") {
 				t.Fatalf("lacks %q, or has a group's name as markup:\n%s", want, text)

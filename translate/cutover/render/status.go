@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -211,7 +212,7 @@ func summarizeStatus(s *cutover.Status) string {
 	var parts []string
 	for _, x := range stateLabels {
 		if counts[x.label] > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", counts[x.label], x.label))
+			parts = append(parts, fmt.Sprintf("%s %s", finding.FormatCount(counts[x.label]), x.label))
 		}
 	}
 

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -71,7 +71,7 @@ func statusCells(groups []history.GroupStatus, screen term.Screen) []string {
 		wave = "(several)"
 	}
 	if len(groups) > 1 {
-		name = fmt.Sprintf("%d groups (-v)", len(groups))
+		name = fmt.Sprintf("%s groups (-v)", finding.FormatCount(len(groups)))
 	}
 	if last := slices.MaxFunc(times, time.Time.Compare); !last.IsZero() {
 		since = last.UTC().Format("2006-01-02 15:04Z")
@@ -87,5 +87,5 @@ func formatMembers(counts []*int) string {
 		}
 		sum += *n
 	}
-	return strconv.Itoa(sum)
+	return finding.FormatCount(sum)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -19,7 +20,7 @@ func describeSubscriptions(subscriptions []cutover.Subscription, source string, 
 	}
 	for i, s := range subscriptions {
 		if i == shown && !o.Verbose {
-			return append(lines, fmt.Sprintf("and %d more; -v and the report list them", len(subscriptions)-shown))
+			return append(lines, fmt.Sprintf("and %s more; -v and the report list them", finding.FormatCount(len(subscriptions)-shown)))
 		}
 		lines = append(lines, o.names(s.Groups)+": "+o.names(s.Topics))
 	}

@@ -138,12 +138,12 @@ func TestSubscriptionsAreListedUnlessOneRuleCoversThem(t *testing.T) {
 func TestDuplicatesOfAFailoverHaveNoLimitThatLooksLikeAnEstimate(t *testing.T) {
 	sum := &history.Offsets{MaxDuplicates: 2260, IsFromLostSource: true, MaxUnrecordedDuplicates: new(int64(0))}
 	sum.DuplicateParts.Lag, sum.DuplicateParts.UncountedLag = 2260, 2260
-	wantText(t, describePlannedDuplicates(sum, "b"), `unknown; at most the lag on "b", 2260 offsets`)
+	wantText(t, describePlannedDuplicates(sum, "b"), `unknown; at most the lag on "b", 2,260 offsets`)
 
 	fromState := &history.Offsets{IsFromLostSource: true, MaxUnrecordedDuplicates: new(int64(41229))}
 	wantText(t, describePlannedDuplicates(fromState, "b"), "what was consumed since then")
 	fromState.MaxDuplicates, fromState.PossibleRepeats = 57522, 54794
-	wantText(t, describePlannedDuplicates(fromState, "b"), "0-2728, plus what was consumed since then, and any records that were replicated twice")
+	wantText(t, describePlannedDuplicates(fromState, "b"), "0-2,728, plus what was consumed since then, and any records that were replicated twice")
 	fromState.MaxDuplicates, fromState.PossibleRepeats = 72, 70
 	wantText(t, describePlannedDuplicates(fromState, "b"), "0-72, plus what was consumed since then")
 }

@@ -106,9 +106,9 @@ func (p manyDuplicates) describeExcess() string {
 	case p.excess == outcome.NoExcess:
 		return text
 	case model.HasGivenDuplicatesLimit():
-		return fmt.Sprintf("%s, and the limit is %d (--max-duplicates)", text, model.MaxDuplicates())
+		return fmt.Sprintf("%s, and the limit is %s (--max-duplicates)", text, finding.FormatCount(model.MaxDuplicates()))
 	}
-	return fmt.Sprintf("%s, and the limit is %d (the default of --max-duplicates)", text, model.MaxDuplicates())
+	return fmt.Sprintf("%s, and the limit is %s (the default of --max-duplicates)", text, finding.FormatCount(model.MaxDuplicates()))
 }
 
 // atLeast returns by how many offsets the group certainly resumes too early.

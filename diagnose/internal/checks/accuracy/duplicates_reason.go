@@ -105,8 +105,8 @@ func (p manyDuplicates) describeReason() string {
 	case lateCheckpoint:
 		return "Its checkpoint is " + finding.FormatAge(f.Model.SnapshotEndMs-row.CheckpointTime()) + " old, which translation does not explain"
 	case lateOffsetSync:
-		return fmt.Sprintf("The newest offset sync is %s old, and %d records behind the committed offset",
-			finding.FormatAge(f.Model.SnapshotEndMs-newest.Time), row.SourceOffset().OrZero()-newest.Upstream)
+		return fmt.Sprintf("The newest offset sync is %s old, and %s records behind the committed offset",
+			finding.FormatAge(f.Model.SnapshotEndMs-newest.Time), finding.FormatCount(row.SourceOffset().OrZero()-newest.Upstream))
 	case raisedLagMax:
 		if lagMax >= flow.HugeOffsetLagMax {
 			return fmt.Sprintf("With %s = %d, a partition gets hardly any offset syncs after its first record. Every "+
@@ -114,8 +114,8 @@ func (p manyDuplicates) describeReason() string {
 		}
 		return fmt.Sprintf("MirrorMaker 2 rounds down to an offset sync, and %s = %d keeps those far apart", mm2.KeyOffsetLagMax, lagMax)
 	case unsyncedLastRecords:
-		return fmt.Sprintf("The newest offset sync is %d records behind the committed offset. Before version 3.7.0, "+
-			"the last records of an idle partition get no offset sync (KAFKA-15906)", row.SourceOffset().OrZero()-newest.Upstream)
+		return fmt.Sprintf("The newest offset sync is %s records behind the committed offset. Before version 3.7.0, "+
+			"the last records of an idle partition get no offset sync (KAFKA-15906)", finding.FormatCount(row.SourceOffset().OrZero()-newest.Upstream))
 	case syncsLostInRestart:
 		return "Up to version 3.7.0, a checkpoint task that starts discards all but the newest offset sync (KAFKA-15905)"
 	case onlyNewestSync:

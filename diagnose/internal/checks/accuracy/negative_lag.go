@@ -44,8 +44,8 @@ type offsetBeyondLogEnd struct {
 func (p offsetBeyondLogEnd) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group's offset on %s is %d, which is %d past the end of %s-%d (log end offset %d)",
-			f.Target, p.offset, p.offset-p.end, row.TargetTopicName, row.Part, p.end),
+		Cause: fmt.Sprintf("the group's offset on %s is %d, which is %s past the end of %s-%d (log end offset %d)",
+			f.Target, p.offset, finding.FormatCount(p.offset-p.end), row.TargetTopicName, row.Part, p.end),
 		Consequence: "The target offset is out of range, so consumers fall back to auto.offset.reset. They skip " +
 			"records with latest, and get duplicates with earliest. Once the target topic grows past the offset, " +
 			"records are skipped silently.",

@@ -82,9 +82,9 @@ func (p wrongExtrapolation) Finding() *finding.Finding {
 	distance := c.Upstream - p.base.Upstream
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("MirrorMaker 2 translated source offset %d to %d, but %s. It extrapolated from an offset "+
-			"sync at source offset %d, which is %d offsets earlier. Compaction or transactions can make such an "+
+			"sync at source offset %d, which is %s offsets earlier. Compaction or transactions can make such an "+
 			"estimate too high",
-			c.Upstream, c.Downstream, p.limit, p.base.Upstream, distance),
+			c.Upstream, c.Downstream, p.limit, p.base.Upstream, finding.FormatCount(distance)),
 		Consequence: "After a failover, the group skips records, or its offset is past the end of the partition " +
 			"(negative lag).",
 		Bugs: []string{"KAFKA-12468"},

@@ -69,8 +69,8 @@ func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 		Cause: fmt.Sprintf("the group is at offset %d on %s, which maps to offset %d or lower in %s-%d, but that "+
 			"partition now starts at %d",
 			row.SourceOffset().OrZero(), f.Source, p.exactAtMost, row.TargetTopicName, row.Part, p.logStart),
-		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s. After a "+
-			"failover they are never consumed.", p.logStart-p.exactAtMost, f.Target),
+		Consequence: fmt.Sprintf("At least %s offsets that the group has not consumed were deleted on %s. After a "+
+			"failover they are never consumed.", finding.FormatCount(p.logStart-p.exactAtMost), f.Target),
 	}
 	if p.deleted.Min > 0 {
 		fd.Consequence = fmt.Sprintf("%s records that the group has not consumed were deleted on %s. After a "+

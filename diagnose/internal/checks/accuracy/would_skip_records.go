@@ -69,11 +69,11 @@ func (p skippedRecord) newFinding() *finding.Finding {
 		Cause: fmt.Sprintf("the group's offset on %s is %d, but should be %d or lower. Its offset on %s is %d, "+
 			"and an offset sync maps source offset %d to target offset %d",
 			f.Target, p.targetOffset, p.sync.Downstream, f.Source, p.sourceOffset, p.sync.Upstream, p.sync.Downstream),
-		Consequence: fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are "+
-			"never consumed.", atLeast, f.Target),
+		Consequence: fmt.Sprintf("A consumer that fails over skips at least %s offsets; they exist on %s but are "+
+			"never consumed.", finding.FormatCount(atLeast), f.Target),
 	}
 	if offsetbounds.MayPassOnlyCompacted(p.row) {
-		fd.Consequence = fmt.Sprintf("A consumer that fails over skips whatever compaction has left of at least %d offsets.", atLeast)
+		fd.Consequence = fmt.Sprintf("A consumer that fails over skips whatever compaction has left of at least %s offsets.", finding.FormatCount(atLeast))
 	}
 	fd.AddEvidence("U", p.sourceOffset)
 	fd.AddEvidence("T", p.targetOffset)

@@ -124,7 +124,7 @@ func (p knownBug) Finding() *finding.Finding {
 	}
 	if messages := f.LogMessages(bug.ID); len(messages) > 0 {
 		m := messages[0]
-		fd.AddEvidence("log", fmt.Sprintf("%s (%d times, last %s)", m.Text, m.Count, flow.FormatTimestamp(m.LastSeen)))
+		fd.AddEvidence("log", fmt.Sprintf("%s (%s times, last %s)", m.Text, finding.FormatCount(m.Count), flow.FormatTimestamp(m.LastSeen)))
 	}
 	return fd
 }

@@ -78,8 +78,8 @@ func (p earlyTranslations) Finding() *finding.Finding {
 		"offset syncs (%s). An offset sync written after the checkpoint would look the same",
 		checkpoint.Downstream, correct.TargetOffset, finding.FormatAge(p.sinceStartMs), f.PossibleReleases().Version,
 		p.bug.ID)
-	fd.Consequence = fmt.Sprintf("Until the next checkpoint is committed, %d offsets would be consumed again after "+
-		"a failover.", correct.TargetOffset-checkpoint.Downstream)
+	fd.Consequence = fmt.Sprintf("Until the next checkpoint is committed, %s offsets would be consumed again after "+
+		"a failover.", finding.FormatCount(correct.TargetOffset-checkpoint.Downstream))
 	fd.AddEvidence("bug", p.bug.ID+": "+p.bug.Title)
 	fd.AddEvidence("fixed in", fixedReleasesText(p.bug))
 	fd.AddEvidence("first", offsetsText(first))

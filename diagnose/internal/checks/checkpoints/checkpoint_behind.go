@@ -77,8 +77,8 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 			"An offset sync written %s ago translates the group's source offset %d to target offset %d",
 			p.checkpoint.Downstream, finding.FormatAge(max(f.MsSincePreviousSnapshot(), f.Model.SnapshotEndMs-p.checkpoint.Time)), interval,
 			finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time), p.sourceOffsetBefore, p.translated),
-		Consequence: fmt.Sprintf("The group's offset on %s is stuck %d offsets behind, so a failover would "+
-			"cause duplicates. The gap grows over time.", f.Target, p.translated-p.checkpoint.Downstream),
+		Consequence: fmt.Sprintf("The group's offset on %s is stuck %s offsets behind, so a failover would "+
+			"cause duplicates. The gap grows over time.", f.Target, finding.FormatCount(p.translated-p.checkpoint.Downstream)),
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())
 	fd.AddEvidence("U before", p.sourceOffsetBefore)

@@ -154,16 +154,16 @@ func (p misplacedWorker) Finding() *finding.Finding {
 	}
 	switch {
 	case !p.isClusterKnown:
-		fd.Cause = fmt.Sprintf("%s is on the source %s with %d records, and the target %s has no checkpoints: the "+
+		fd.Cause = fmt.Sprintf("%s is on the source %s with %s records, and the target %s has no checkpoints: the "+
 			"Connect worker uses the source as its Kafka cluster and writes there",
-			onSource.Topic, f.Source, onSource.Records, f.Target)
+			onSource.Topic, f.Source, finding.FormatCount(onSource.Records), f.Target)
 	case f.WorkerCluster == "":
 		p.describeResource(fd)
 	default:
 		p.describeClusterID(fd)
 	}
 	if onSource.Records > 0 {
-		fd.AddEvidence("checkpoints on "+onSource.Cluster, fmt.Sprintf("%s: %d records", onSource.Topic, onSource.Records))
+		fd.AddEvidence("checkpoints on "+onSource.Cluster, fmt.Sprintf("%s: %s records", onSource.Topic, finding.FormatCount(onSource.Records)))
 	}
 	return fd
 }

@@ -26,8 +26,9 @@ func (p groupBehindTask) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Severity: finding.Warning,
 		Title:    "The group probably lags behind every offset sync that its task holds",
-		Cause: fmt.Sprintf("the group has a checkpoint task but no checkpoint, and is %d offsets behind the newest offset "+
-			"sync. Up to version 3.7.0, a starting task discards all but the newest (KAFKA-15905)", newest.Upstream-row.SourceOffset().OrZero()),
+		Cause: fmt.Sprintf("the group has a checkpoint task but no checkpoint, and is %s offsets behind the newest offset "+
+			"sync. Up to version 3.7.0, a starting task discards all but the newest (KAFKA-15905)",
+			finding.FormatCount(newest.Upstream-row.SourceOffset().OrZero())),
 		Consequence: "MirrorMaker 2 writes no checkpoint until the group has passed the offset sync with which the task started.",
 		Bugs:        []string{"KAFKA-15905"},
 	}

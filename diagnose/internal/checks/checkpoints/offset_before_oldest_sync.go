@@ -158,8 +158,8 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		Cause: fmt.Sprintf("committed offset %d is below the oldest usable offset sync (source offset %d, "+
 			"target offset %d)", p.sourceOffset, oldest.Upstream, oldest.Downstream),
 		Consequence: fmt.Sprintf("MirrorMaker 2 writes no checkpoint until the group has passed source offset %d, "+
-			"which is %d records ahead.",
-			oldest.Upstream, remaining),
+			"which is %s records ahead.",
+			oldest.Upstream, finding.FormatCount(remaining)),
 	}
 	fd.AddEvidence("U", p.sourceOffset)
 	fd.AddEvidence("oldest usable sync", flow.FormatOffsetSync(oldest))
@@ -177,8 +177,8 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 			fd.Severity = finding.Warning
 		}
 		fd.Notice = "the offset on " + f.Target + " is frozen until the group passes the oldest usable offset sync"
-		fd.Cause += fmt.Sprintf(". The checkpoint is frozen at source offset %d, which is %d offsets behind the group",
-			frozenAt, p.sourceOffset-frozenAt)
+		fd.Cause += fmt.Sprintf(". The checkpoint is frozen at source offset %d, which is %s offsets behind the group",
+			frozenAt, finding.FormatCount(p.sourceOffset-frozenAt))
 	}
 	if before, isConsuming := row.PreviousSourceOffset(); isConsuming {
 		fd.Severity = finding.Info // its offset will become translatable

@@ -173,8 +173,8 @@ func (p consumptionOnBoth) Finding() *finding.Finding {
 		fd.AddEvidence("C.down", checkpoint)
 	}
 	if checkpoint > target.now {
-		fd.Consequence += fmt.Sprintf("MirrorMaker 2 raises its offset from %d to %d, so the group skips %d offsets.",
-			target.now, checkpoint, checkpoint-target.now)
+		fd.Consequence += fmt.Sprintf("MirrorMaker 2 raises its offset from %d to %d, so the group skips %s offsets.",
+			target.now, checkpoint, finding.FormatCount(checkpoint-target.now))
 	} else {
 		fd.Consequence += "MirrorMaker 2 may rewind the group to its checkpoints " +
 			"(KAFKA-19794). Once " + f.Source + " is ahead, MirrorMaker 2 moves the group forward, which skips records."

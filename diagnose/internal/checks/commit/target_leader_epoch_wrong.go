@@ -78,7 +78,7 @@ func (p wrongEpoch) describeTruncation(fd *finding.Finding) {
 		return
 	}
 	fd.Consequence = fmt.Sprintf("Java consumers assume that the log was truncated, and start at offset %d, which is "+
-		"%d offsets too early. With auto.offset.reset=none, they fail instead.", p.End, p.Commit.Offset-p.End)
+		"%s offsets too early. With auto.offset.reset=none, they fail instead.", p.End, finding.FormatCount(p.Commit.Offset-p.End))
 }
 
 func (wrongEpoch) Fixes(m check.MergedFinding) []repair.Fix {

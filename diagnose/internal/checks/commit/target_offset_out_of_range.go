@@ -54,9 +54,9 @@ type offsetBelowLogStart struct {
 func (p offsetBelowLogStart) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group's offset on %[1]s is %[2]d, but %[4]s-%[5]d now starts at %[6]d. The %[3]d "+
+		Cause: fmt.Sprintf("the group's offset on %[1]s is %[2]d, but %[4]s-%[5]d now starts at %[6]d. The %[3]s "+
 			"offsets in between were deleted from the target topic",
-			f.Target, p.offset, p.start-p.offset, row.TargetTopicName, row.Part, p.start),
+			f.Target, p.offset, finding.FormatCount(p.start-p.offset), row.TargetTopicName, row.Part, p.start),
 		Consequence: fmt.Sprintf("The target offset is out of range, so consumers fall back to auto.offset.reset. "+
 			"They start at %d if it is earliest, or at %d if it is latest. With auto.offset.reset=none, they fail.",
 			p.start, p.end),
@@ -96,12 +96,12 @@ func (p offsetBelowLogStart) describeLoss(fd *finding.Finding) {
 	case p.start >= p.end:
 		fd.Severity = finding.Info
 		fd.Cause += fmt.Sprintf(". The target partition is empty, so no reset skips any record on %s. The group has "+
-			"yet to consume %d offsets on %s", f.Target, unconsumed, f.Source)
+			"yet to consume %s offsets on %s", f.Target, finding.FormatCount(unconsumed), f.Source)
 	default:
 		fd.Consequence = fmt.Sprintf("The target offset is out of range, so a consumer falls back to "+
-			"auto.offset.reset. With earliest, it starts at %d%s. With latest, it starts at %d and skips the %d "+
+			"auto.offset.reset. With earliest, it starts at %d%s. With latest, it starts at %d and skips the %s "+
 			"offsets that the group has not consumed on %s. With none, it fails.",
-			p.start, p.resetToEarliestCostText(sourceOffset), p.end, unconsumed, f.Source)
+			p.start, p.resetToEarliestCostText(sourceOffset), p.end, finding.FormatCount(unconsumed), f.Source)
 	}
 }
 
@@ -112,10 +112,10 @@ func (p offsetBelowLogStart) resetToEarliestCostText(sourceOffset int64) string 
 	}
 	exactAtMost := min(translation.MaxTargetOffset, p.end)
 	if exactAtMost > p.start {
-		return fmt.Sprintf(" and repeats up to %d offsets", exactAtMost-p.start)
+		return fmt.Sprintf(" and repeats up to %s offsets", finding.FormatCount(exactAtMost-p.start))
 	}
-	return fmt.Sprintf(" and repeats nothing, but at least %d offsets that the group has not consumed were deleted "+
-		"from the target topic", p.start-exactAtMost)
+	return fmt.Sprintf(" and repeats nothing, but at least %s offsets that the group has not consumed were deleted "+
+		"from the target topic", finding.FormatCount(p.start-exactAtMost))
 }
 
 // Fixes resets the offsets to the log start, where consumers resume regardless of auto.offset.reset.

@@ -54,8 +54,8 @@ func (p repeatedRewind) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Severity: finding.Warning,
 		Cause:    fmt.Sprintf("the offset on %s will be rewound from %d to %d. %s", f.Target, p.from, to, why),
-		Consequence: fmt.Sprintf("If the group has moved to %s, MirrorMaker 2 rewinds the group by %d offsets "+
-			"whenever the consumers stay stopped for sync.group.offsets.interval.seconds.", f.Target, p.from-to),
+		Consequence: fmt.Sprintf("If the group has moved to %s, MirrorMaker 2 rewinds the group by %s offsets "+
+			"whenever the consumers stay stopped for sync.group.offsets.interval.seconds.", f.Target, finding.FormatCount(p.from-to)),
 	}
 	fd.AddEvidence("type on "+f.Target, string(groupType))
 	fd.AddEvidence("T", row.TargetOffset().OrZero())

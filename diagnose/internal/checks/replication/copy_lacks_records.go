@@ -46,8 +46,8 @@ func (p emptiedTarget) Finding() *finding.Finding {
 		Cause: fmt.Sprintf("the target topic was deleted and recreated. The source connector has replicated %s-%d up "+
 			"to offset %d, but %s-%d on %s is empty",
 			row.Topic, row.Part, stored, row.TargetTopicName, row.Part, f.Target),
-		Consequence: fmt.Sprintf("The %d earlier records are not on %s and will never be replicated: the connector "+
-			"resumes after its stored offset. A consumer that fails over finds no records.", p.lostRecords, f.Target),
+		Consequence: fmt.Sprintf("The %s earlier records are not on %s and will never be replicated: the connector "+
+			"resumes after its stored offset. A consumer that fails over finds no records.", finding.FormatCount(p.lostRecords), f.Target),
 	}
 	fd.AddEvidence("records not on "+f.Target, p.lostRecords)
 	fd.AddEvidence("stored position", stored)

@@ -152,8 +152,8 @@ func (p lateStart) Finding() *finding.Finding {
 	fd.Confirm(repair.GetOffsetsCommand(f.Src, row.Topic, " --time -2", "the log start offset"))
 	if len(groups) > 0 {
 		fd.AddEvidence("least position", lowest)
-		fd.Consequence += fmt.Sprintf(" Groups in that range (%d): %s. The group furthest behind would miss offsets "+
-			"%d to %d after a failover.", len(groups), flow.JoinTruncated(groups, 5), lowest, p.first-1)
+		fd.Consequence += fmt.Sprintf(" Groups in that range (%s): %s. The group furthest behind would miss offsets "+
+			"%d to %d after a failover.", finding.FormatCount(len(groups)), flow.JoinTruncated(groups, 5), lowest, p.first-1)
 	}
 	if setting := p.offsetReset; p.isDueToSetting {
 		fd.Cause += fmt.Sprintf(". MirrorMaker 2's consumer has auto.offset.reset=latest (%s)",

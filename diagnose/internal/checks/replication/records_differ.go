@@ -171,8 +171,9 @@ func (p differingRecords) Finding() *finding.Finding {
 		fd.Consequence = "Consumers on " + f.Target + " receive some records twice."
 		fd.Notice = "records were replicated twice"
 	}
-	fd.Cause = fmt.Sprintf("in a sample of the %d newest records of %s-%d, %d %s. Check these possible causes: %s",
-		offsetbounds.ContentSample(row).Compared.Count, row.Topic, row.Part, p.records.Count, what, strings.Join(p.suspects(), ", "))
+	fd.Cause = fmt.Sprintf("in a sample of the %s newest records of %s-%d, %s %s. Check these possible causes: %s",
+		finding.FormatCount(offsetbounds.ContentSample(row).Compared.Count), row.Topic, row.Part, finding.FormatCount(p.records.Count), what,
+		strings.Join(p.suspects(), ", "))
 	fd.AddEvidence("last source offset", p.records.LastOffset)
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "every record that differs"))
 	return fd

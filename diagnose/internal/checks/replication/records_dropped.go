@@ -143,7 +143,7 @@ func (p droppedRecords) Finding() *finding.Finding {
 	if p.lost != nil {
 		fd.Consequence = describeLoss(p.lost)
 		if p.left != nil {
-			fd.Consequence += fmt.Sprintf(" Only %d of them were left behind by %s.", p.leftRecords, finding.NameFailover(p.left))
+			fd.Consequence += fmt.Sprintf(" Only %s of them were left behind by %s.", finding.FormatCount(p.leftRecords), finding.NameFailover(p.left))
 		}
 		return fd
 	}

@@ -81,9 +81,9 @@ func (p lastingLag) isShrinking() bool { return p.now.Offsets() < p.before.Offse
 func (p lastingLag) Finding() *finding.Finding {
 	row, f, duration := p.row, p.row.Flow, finding.FormatAge(p.row.Flow.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%d offsets of %s-%d are not replicated yet. Records before offset %d have been waiting "+
-			"for at least %s. The lag was %d offsets %s ago",
-			p.now.Offsets(), row.Topic, row.Part, p.before.End, duration, p.before.Offsets(), duration),
+		Cause: fmt.Sprintf("%s offsets of %s-%d are not replicated yet. Records before offset %d have been waiting "+
+			"for at least %s. The lag was %s offsets %s ago",
+			finding.FormatCount(p.now.Offsets()), row.Topic, row.Part, p.before.End, duration, finding.FormatCount(p.before.Offsets()), duration),
 		Consequence: fmt.Sprintf("If you fail over now, the unreplicated records are missing on %s. A group that has "+
 			"consumed beyond source offset %d resumes at an earlier record and gets duplicates.", f.Target,
 			p.now.Next-1),

@@ -190,7 +190,7 @@ func (g group) wrongOffsets() (found []Sign) {
 		switch {
 		case offset > log.End.ValueOr(offset):
 			s.Code, s.unless = codes.NegativeLag, "a release up to 3.4.0 has translated it before its records arrived"
-			s.seen += fmt.Sprintf(", but the log ends at %d (lag %d)", log.End.OrZero(), log.End.OrZero()-offset)
+			s.seen += fmt.Sprintf(", but the log ends at %d (lag %s)", log.End.OrZero(), finding.FormatCount(log.End.OrZero()-offset))
 		case offset < log.Start.OrZero():
 			s.Code, s.unless = codes.TargetOffsetOutOfRange, "the offset has advanced since, or the source has deleted those records too"
 			s.seen += fmt.Sprintf(", but the log starts at %d", log.Start.OrZero())

@@ -86,8 +86,8 @@ func rewoundSyncs(f *flow.Flow) (found []Sign) {
 		switch {
 		case isAtStartAgain && p.Rewinds > 1 && p.DownstreamRewinds == 0:
 			s.slug = slugs.SourceReadAgain
-			s.seen = fmt.Sprintf("replication of %s-%d went back %d times, and last began again at source offset %d",
-				p.Topic, p.Partition, p.Rewinds, after.Upstream)
+			s.seen = fmt.Sprintf("replication of %s-%d went back %s times, and last began again at source offset %d",
+				p.Topic, p.Partition, finding.FormatCount(p.Rewinds), after.Upstream)
 			s.unless = "somebody reset the connector's offsets or recreated the topic each time"
 			s.impact = "If the connector's offsets are not stored, each restart duplicates all records on " + f.Target + "."
 			s.advice = "keep offset.storage.topic, the connector's name and the source alias across restarts, and search the log for \"Failed to flush\"."

@@ -113,8 +113,8 @@ func (p locationMismatch) Finding() *finding.Finding {
 	fd.Confirm(repair.ListTopicsCommand(f.Src, "mm2-offset-syncs."+f.Target+".internal: location=source"))
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "mm2-offset-syncs."+f.Source+".internal: location=target"))
 	if t := p.written; t != nil {
-		fd.Cause = fmt.Sprintf("%s contains %d offset syncs, but they are expected in %s, which has none",
-			topicOnClusterText(*t), t.Records, topicOnClusterText(syncsTopicOf(f)))
+		fd.Cause = fmt.Sprintf("%s contains %s offset syncs, but they are expected in %s, which has none",
+			topicOnClusterText(*t), finding.FormatCount(t.Records), topicOnClusterText(syncsTopicOf(f)))
 		fd.AddEvidence("written to", topicOnClusterText(*t))
 		fd.AddEvidence("read from", topicOnClusterText(syncsTopicOf(f)))
 		return fd

@@ -150,8 +150,8 @@ func (r syncRewind) Finding() *finding.Finding {
 	}
 	if reader, isFound := r.groupThatReadsBothPasses(); isFound && len(groups) == 0 {
 		fd.Kind = "duplicates ahead"
-		fd.Consequence = fmt.Sprintf("After a failover, group %s receives about %d records twice, because they were "+
-			"replicated twice.", reader.Group, r.unconsumedRepeats(reader))
+		fd.Consequence = fmt.Sprintf("After a failover, group %s receives about %s records twice, because they were "+
+			"replicated twice.", reader.Group, finding.FormatCount(r.unconsumedRepeats(reader)))
 		fd.Severity = finding.Warning
 		return fd
 	}
@@ -182,8 +182,8 @@ func (r syncRewind) describeRecordRepeated(fd *finding.Finding) {
 	target := r.row.Flow.Target
 	fd.Slug, fd.Notice = slugs.SourceReadAgain, noticeReplicatedTwice
 	fd.Cause = fmt.Sprintf("source offset %d of %s was replicated to %s twice, at offsets %d and %d. Replication "+
-		"started again from that record, so up to %d records are on %s twice",
-		r.After.Upstream, r.partition(), target, r.before.Downstream, r.After.Downstream, r.repeatedOffsets(), target)
+		"started again from that record, so up to %s records are on %s twice",
+		r.After.Upstream, r.partition(), target, r.before.Downstream, r.After.Downstream, finding.FormatCount(r.repeatedOffsets()), target)
 	fd.Consequence = duplicatesConsequence(target)
 }
 
@@ -204,10 +204,10 @@ func (r syncRewind) describeSourceReplicatedAgain(fd *finding.Finding) {
 	if to == 0 {
 		fd.Cause += ". Either the source topic was recreated, or the connector lost its stored offsets"
 	} else {
-		fd.Cause += fmt.Sprintf(" (%d offsets earlier). Either it had stopped before storing its progress, or its "+
-			"stored offsets were reset", from-to)
+		fd.Cause += fmt.Sprintf(" (%s offsets earlier). Either it had stopped before storing its progress, or its "+
+			"stored offsets were reset", finding.FormatCount(from-to))
 	}
-	fd.Cause += fmt.Sprintf(". Up to %d records are on %s twice", r.repeatedOffsets(), target)
+	fd.Cause += fmt.Sprintf(". Up to %s records are on %s twice", finding.FormatCount(r.repeatedOffsets()), target)
 	fd.Notice = "the source was read again, so records may be on " + target + " twice"
 	fd.Consequence = fmt.Sprintf("While a group is below source offset %d, its offset on %s does not advance. Since "+
 		"version 3.4.1, MirrorMaker 2 discards the older offset syncs when replication resumes at an earlier offset. "+

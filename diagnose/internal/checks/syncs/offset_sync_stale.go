@@ -59,8 +59,8 @@ func checkSyncOverdue(row flow.GroupPartition) (check.Problem, *snapshot.Unknown
 	emitsAtLagMax, known := f.EmitsSyncEveryLagMax()
 	switch {
 	case !known && behind > lagMax:
-		return nil, snapshot.Undetermined(fmt.Sprintf("%d records were replicated since the newest offset sync; that "+
-			"is normal up to version 3.4.0, but the MirrorMaker 2 version is unknown; pass --mm2-version", behind))
+		return nil, snapshot.Undetermined(fmt.Sprintf("%s records were replicated since the newest offset sync; that "+
+			"is normal up to version 3.4.0, but the MirrorMaker 2 version is unknown; pass --mm2-version", finding.FormatCount(behind)))
 	case emitsAtLagMax && (behind > lagMax || emitsSyncAtFlush(f)):
 		return overdueSync{row, newest, behind, lagMax, behind <= lagMax}, nil
 	}
@@ -114,9 +114,9 @@ func (p overdueSync) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	interval := finding.FormatAge(f.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%d records of %s-%d were replicated since the last offset sync (source %d -> target %d), "+
+		Cause: fmt.Sprintf("%s records of %s-%d were replicated since the last offset sync (source %d -> target %d), "+
 			"but no new offset sync followed within %s. An offset sync is due every %d records (offset.lag.max %d)",
-			p.behind, row.Topic, row.Part, p.newest.Upstream, p.newest.Downstream, interval, p.lagMax+1, p.lagMax),
+			finding.FormatCount(p.behind), row.Topic, row.Part, p.newest.Upstream, p.newest.Downstream, interval, p.lagMax+1, p.lagMax),
 		Consequence: fmt.Sprintf("After a failover, groups reprocess all records after source offset %d. Every source "+
 			"offset above %d is translated to target offset %d.",
 			p.newest.Upstream, p.newest.Upstream, p.newest.Downstream+1),
@@ -135,8 +135,8 @@ func (p overdueSync) Finding() *finding.Finding {
 	fd.Cause += ", and also each time the source connector stores its offsets"
 	if n := len(f.Syncs.OrZero().Partitions); n > maxSyncsInFlight {
 		fd.Severity = finding.Info
-		fd.Cause += fmt.Sprintf(". With %d partitions, an offset sync may be several offset flushes late, because "+
-			"only ten are sent at a time", n)
+		fd.Cause += fmt.Sprintf(". With %s partitions, an offset sync may be several offset flushes late, because "+
+			"only ten are sent at a time", finding.FormatCount(n))
 	}
 	return fd
 }

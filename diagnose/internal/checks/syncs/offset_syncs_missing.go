@@ -64,7 +64,7 @@ func (p missingTopic) Finding() *finding.Finding {
 			f.Name(), absent, f.Source)
 	}
 	if t := p.elsewhere; t != nil {
-		fd.Cause += fmt.Sprintf("; %s contains %d offset syncs", topicOnClusterText(*t), t.Records)
+		fd.Cause += fmt.Sprintf("; %s contains %s offset syncs", topicOnClusterText(*t), finding.FormatCount(t.Records))
 		fd.AddEvidence("found", topicOnClusterText(*t))
 	}
 	return fd

@@ -69,7 +69,7 @@ func (p expiringSyncs) Finding() *finding.Finding {
 	fd.Confirm(repair.DescribeTopicCommand(cluster, topic, "Configs: cleanup.policy"))
 	fd.Confirm(repair.GetOffsetsCommand(cluster, topic, " --time -2", "a log start offset above 0: records were deleted"))
 	if syncs.Start > 0 {
-		fd.Cause += fmt.Sprintf(". The oldest %d are already deleted", syncs.Start)
+		fd.Cause += fmt.Sprintf(". The oldest %s are already deleted", finding.FormatCount(syncs.Start))
 	}
 	if p.retentionMs == "-1" && cmp.Or(p.retentionBytes, "-1") == "-1" {
 		fd.Severity = finding.Info

@@ -64,9 +64,9 @@ func (s sharedTopic) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("in %s, the target offsets of %s (%s) keep going backwards. This means that two "+
 			"MirrorMaker 2 setups use the target alias %s and share that topic. The target offset of %s-%d went "+
-			"backwards %d times",
+			"backwards %s times",
 			topicOnClusterText(syncsTopicOf(f)), finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3),
-			f.Target, worst.Topic, worst.Partition, worst.DownstreamRewinds),
+			f.Target, worst.Topic, worst.Partition, finding.FormatCount(worst.DownstreamRewinds)),
 		Consequence: "Offsets are translated using the offset syncs of whichever setup wrote last. A group on " +
 			f.Target + " can be moved to records it never reached, skipping those in between.",
 	}

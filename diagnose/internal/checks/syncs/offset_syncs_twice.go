@@ -160,7 +160,7 @@ func partitionsWithoutOldSyncs(f *flow.Flow) (partitions int, groups []string) {
 }
 
 func topicSummaryText(f *flow.Flow, t snapshot.TopicLocation) string {
-	text := fmt.Sprintf("%s, %d records", topicOnClusterText(t), t.Records)
+	text := fmt.Sprintf("%s, %s records", topicOnClusterText(t), finding.FormatCount(t.Records))
 	if t.LastRecordTime > 0 {
 		text += ", newest " + finding.FormatAge(f.Model.SnapshotEndMs-t.LastRecordTime) + " old"
 	}

@@ -60,7 +60,7 @@ func (p misnamedTopic) Finding() *finding.Finding {
 		Consequence: "MirrorCheckpointConnector reads " + topicOnClusterText(expected) + ", where nothing new arrives: no offsets " +
 			"are translated.",
 	}
-	fd.AddEvidence("found", fmt.Sprintf("%s, %d records", topicOnClusterText(t), t.Records))
+	fd.AddEvidence("found", fmt.Sprintf("%s, %s records", topicOnClusterText(t), finding.FormatCount(t.Records)))
 	fd.AddEvidence("expected", topicOnClusterText(expected))
 	fd.AddEvidence(p.key+" of the source connector", alias)
 	fd.Confirm(repair.ListTopicsCommand(f.Model.Clusters[t.Cluster], "both names"))

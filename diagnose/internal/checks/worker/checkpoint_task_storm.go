@@ -118,8 +118,8 @@ func (p frequentTaskRestarts) Finding() *finding.Finding {
 	f, now := p.flow, p.flow.Model.SnapshotEndMs
 	period, gap := finding.FormatAge(now-p.starts[0]), finding.FormatAge(p.medianGapMs())
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the checkpoint tasks were started %d times in the last %s, about every %s, while the "+
-			"connector itself kept running", len(p.starts), period, gap),
+		Cause: fmt.Sprintf("the checkpoint tasks were started %s times in the last %s, about every %s, while the "+
+			"connector itself kept running", finding.FormatCount(len(p.starts)), period, gap),
 	}
 	if p.isCausedByGroupChanges() {
 		fd.Cause += ". The list of consumer groups also changed. MirrorMaker 2 restarts all checkpoint " +

@@ -130,8 +130,8 @@ func (p wrongConverters) Finding() *finding.Finding {
 	fd.Cause = strings.Join(causes, "; ") +
 		". MirrorMaker 2 writes raw bytes, and only ByteArrayConverter leaves them unchanged"
 	if c := p.checkpoints; c.BadCount > 0 {
-		fd.Cause += fmt.Sprintf("; %d records of %s on %s cannot be read. Offset syncs stay readable, because the "+
-			"task writes them with its own producer", c.BadCount, c.Topic, f.Target)
+		fd.Cause += fmt.Sprintf("; %s records of %s on %s cannot be read. Offset syncs stay readable, because the "+
+			"task writes them with its own producer", finding.FormatCount(c.BadCount), c.Topic, f.Target)
 	}
 	if p.faults[len(p.faults)-1].connector == flow.SourceConnectorClass {
 		fd.Severity = finding.Error

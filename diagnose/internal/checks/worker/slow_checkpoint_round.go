@@ -30,8 +30,8 @@ type slowCheckpointTask struct {
 
 func (p slowCheckpointTask) Finding() *finding.Finding {
 	f := p.flow
-	pace := fmt.Sprintf("a checkpoint task is slow: its round over %d groups takes %s, although %s is %d",
-		p.round.Groups, finding.FormatAge(p.round.Ms()), mm2.KeyEmitCheckpointsInterval, p.round.IntervalMs/1000)
+	pace := fmt.Sprintf("a checkpoint task is slow: its round over %s groups takes %s, although %s is %d",
+		finding.FormatCount(p.round.Groups), finding.FormatAge(p.round.Ms()), mm2.KeyEmitCheckpointsInterval, p.round.IntervalMs/1000)
 	fd := &finding.Finding{
 		Title:       "A checkpoint task is slow",
 		Subject:     finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},

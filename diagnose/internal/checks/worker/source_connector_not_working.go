@@ -148,7 +148,7 @@ func (p stoppedProcess) Finding() *finding.Finding {
 	}
 	if lag, partitions := activity.TotalLag(f); lag > 0 {
 		fd.AddEvidence("source offsets not mirrored, by the offset syncs",
-			fmt.Sprintf("%d, in %s", lag, finding.CountWithNoun(partitions, "partition")))
+			fmt.Sprintf("%s, in %s", finding.FormatCount(lag), finding.CountWithNoun(partitions, "partition")))
 	}
 	return fd
 }
