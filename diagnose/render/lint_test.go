@@ -300,7 +300,7 @@ func TestMarkdownFitsInAComment(t *testing.T) {
 	if err := WriteMarkdown(&b, fwf, Options{}); err != nil {
 		t.Fatal(err)
 	}
-	if b.Len() > 65_000 || !strings.Contains(b.String(), " more, not shown here.") || !strings.Contains(b.String(), "10000 errors") {
+	if b.Len() > 65_000 || !strings.Contains(b.String(), " more, not shown here.") || !strings.Contains(b.String(), "10,000 errors") {
 		t.Errorf("%d bytes", b.Len())
 	}
 }
