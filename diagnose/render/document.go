@@ -38,7 +38,7 @@ var documentHTML string
 
 var documentTemplate = sync.OnceValues(func() (*template.Template, error) {
 	screen := term.Screen{Unicode: true}
-	t, err := template.New("page").Funcs(template.FuncMap{"text": screen.Sanitize}).Parse(pageHTML) // document.html uses the symbols that page.html defines
+	t, err := parsePageTemplate(screen.Sanitize) // document.html uses the templates that page.html defines
 	if err != nil {
 		return nil, err
 	}
