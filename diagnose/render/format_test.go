@@ -46,11 +46,11 @@ func TestDescribeSubjects(t *testing.T) {
 		want  string
 	}{
 		{"one partition", []finding.Subject{at("g", "t", 3)}, 1, "group g, topic t, partition 3"},
-		{"a range", []finding.Subject{at("g", "t", 5), at("g", "t", 0), at("g", "t", 1), at("g", "t", 2)}, 4, "group g, topic t, partitions 0-2, 5"},
+		{"a range", []finding.Subject{at("g", "t", 5), at("g", "t", 0), at("g", "t", 1), at("g", "t", 2)}, 4, "group g; topic t; partitions 0-2, 5"},
 		{"no single partition", []finding.Subject{at("g", "t", -1)}, 1, "group g, topic t"},
-		{"two groups", []finding.Subject{at("g", "t", 0), at("h", "t", 0)}, 2, "groups g, h, topic t, 2 committed offsets"},
-		{"more than listed", []finding.Subject{at("g", "t", 0), at("h", "t", 0)}, 240, "groups g, h, topic t, 240 committed offsets"},
-		{"more groups than listed", []finding.Subject{{Group: "g"}, {Group: "h"}}, 30, "groups g, h, 30 in all"},
+		{"two groups", []finding.Subject{at("g", "t", 0), at("h", "t", 0)}, 2, "groups g, h; topic t; 2 committed offsets"},
+		{"more than listed", []finding.Subject{at("g", "t", 0), at("h", "t", 0)}, 240, "groups g, h; topic t; 240 committed offsets"},
+		{"more groups than listed", []finding.Subject{{Group: "g"}, {Group: "h"}}, 30, "groups g, h; 30 in all"},
 		{"four are all named", []finding.Subject{{Group: "a"}, {Group: "b"}, {Group: "c"}, {Group: "d"}}, 4, "groups a, b, c, d"},
 		{"five are not", []finding.Subject{{Group: "a"}, {Group: "b"}, {Group: "c"}, {Group: "d"}, {Group: "e"}}, 5, "groups a, b, c and 2 more"},
 		{"a line of a file", []finding.Subject{{File: "mm2.properties", Line: 3, Column: 1, Key: "a->b.enabled"}}, 1, "mm2.properties:3:1 (a->b.enabled)"},

@@ -58,6 +58,9 @@ func describeSubjects(s term.Screen, first finding.Subject, list []finding.Subje
 	if cut {
 		parts = append(parts, fmt.Sprintf("%s in all", finding.FormatCount(total)))
 	}
+	if hasList := slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(part, ", ") }); hasList {
+		return strings.Join(parts, "; ")
+	}
 	return strings.Join(parts, ", ")
 }
 
