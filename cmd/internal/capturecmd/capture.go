@@ -43,7 +43,7 @@ func New(s *term.Streams) *cobra.Command {
 		Use:   "capture SNAPSHOT [CONFIG...]",
 		Short: "Save a snapshot of everything diagnose would read, without secrets",
 		Long: `Reads both clusters, or pasted output, as diagnose does and writes one file: tar.gz if it has that extension, otherwise JSON.
-The snapshot gives the same report anywhere: mm2doctor diagnose SNAPSHOT. It never contains client settings, passwords or
+Diagnose it anywhere, without the clusters: mm2doctor diagnose SNAPSHOT. It never contains client settings, passwords or
 record payloads. --anonymize also replaces topic, group, host, user and file names with hashes; with it, CONFIG may be
 an existing snapshot.`,
 		Example: `  mm2doctor capture snapshot.json mm2.properties

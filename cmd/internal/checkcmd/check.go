@@ -43,12 +43,12 @@ type checkOptions struct {
 func New(s *term.Streams) *cobra.Command {
 	o := &checkOptions{checkRun: newCheckRun(s)}
 	c := &cobra.Command{
-		Use:   "check FILE...",
+		Use:   "check CONFIG...",
 		Short: "Check MirrorMaker 2 configurations, offline",
 		Long: `Parses MirrorMaker 2 configurations the way Java, Connect and the Strimzi operator do, and reports settings that do not
 do what they appear to, with file and line. It never connects to Kafka.
 
-FILE is one of:
+CONFIG is one of:
   - an mm2.properties for dedicated mode
   - connector JSON (one connector, several, or a Connect REST API response)
   - Strimzi KafkaMirrorMaker2 or KafkaConnector resources (also multiple documents and kubectl lists)
