@@ -30,6 +30,7 @@ type guide struct {
 }
 
 var guides = map[string]guide{
+	"README.md":            {scenario: "group-offset-sync-disabled", exitCodes: []int{1, 1, 0}},
 	"tour.md":              {scenario: "healthy", exitCodes: []int{0, 0, 0}},
 	"reading-a-report.md":  {scenario: "group-active-on-target", exitCodes: []int{1, 0}},
 	"prepare.md":           {scenario: "healthy", exitCodes: []int{0, 0, 0, 0, 0, 0, 0}},

@@ -47,9 +47,9 @@ var nonZeroExits = map[string]int{
 	"--offline": exit.Incomplete, // the pasted output contains no checkpoints
 }
 
-// manualPages returns the paths of the index and all pages, except those of the codes.
+// manualPages returns the paths of the README and all pages, except the index and those of the codes.
 func manualPages() []string {
-	pages := []string{"../docs/README.md"}
+	pages := []string{"../README.md"}
 	for _, page := range manual.GuidePaths() {
 		pages = append(pages, "../docs/"+page)
 	}
@@ -64,7 +64,7 @@ func TestManualCommandsRun(t *testing.T) {
 		t.Skip("the scripts run the same commands")
 	}
 	calls := 0
-	for _, page := range append(manualPages(), "../README.md") {
+	for _, page := range append(manualPages(), "../docs/README.md") {
 		lines := commandLines(t, page)
 		if calls += len(lines); len(lines) == 0 {
 			continue
