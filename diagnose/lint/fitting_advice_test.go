@@ -124,3 +124,14 @@ func TestSameServiceNameInOppositeSitesIsNoCollision(t *testing.T) {
 		}
 	}
 }
+
+func TestMisspeltKeyBehindAFlowPrefixIsNotIdle(t *testing.T) {
+	for key, want := range map[string]bool{"a->b.enabled": true, "a->b.topcs": false} {
+		text := mirrorOfAToB + "      sourceConnector: {config: {" + key + ": x}}\n" + syncingCheckpoints
+		found := Run([]loader.File{{Name: "mirror.yaml", Bytes: []byte(text)}}, Options{})
+		i := slices.IndexFunc(found, func(f finding.Finding) bool { return strings.HasSuffix(f.Subject.Key, key) })
+		if i < 0 || found[i].IsIdleKey != want {
+			t.Errorf("%s: want idle to be %t, got %+v", key, want, found)
+		}
+	}
+}

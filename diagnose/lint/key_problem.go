@@ -163,8 +163,10 @@ func (p ineffectiveKey) isMisspeltButInEffect() bool {
 func (p ineffectiveKey) isIdle() bool {
 	switch p.fault {
 	case unknownKey, brokerKey, unknownClientKey, keyOfOtherClient, groupMembershipKey, groupKeyWithoutAlias, groupOnConnector,
-		flowPrefixOnConnector, clustersOnConnector, sinkDeadLetterQueue, clientIDWithoutPrefix, misspeltKeyInEffect:
+		clustersOnConnector, sinkDeadLetterQueue, clientIDWithoutPrefix, misspeltKeyInEffect:
 		return p.belongsTo == 0
+	case flowPrefixOnConnector: // any other name may be a misspelt setting
+		return p.similar == "enabled"
 	}
 	return false
 }

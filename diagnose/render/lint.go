@@ -38,7 +38,7 @@ func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
 		p.lintPlaces(fwf, block)
 		if keys := block.idleKeys(); len(keys) > 1 && !o.Verbose {
 			p.label("cause", p.prose(fmt.Sprintf("These %d settings are ignored: %s. -v says why.", len(keys), joinWithAnd(keys))))
-			p.label("fix", "Remove them; that changes nothing.")
+			p.label("fix", "Remove them, unless a custom class reads them.")
 		} else {
 			p.label("cause", p.prose(block.causes()))
 			p.lintAdvice(block)
