@@ -56,6 +56,7 @@ func (x *partitionEvaluation) keepWhereItLeft() GroupStatus {
 		State: StateInexact,
 		Reason: fmt.Sprintf("%v stays at offset %d, which its consumers may have reached before they moved; "+
 			"only offsets up to %d are proved to skip nothing", x.tp, x.current, x.translation.Target),
-		Fix: "this is expected on the way back: cutover sets the offset when it moves the group back",
+		Fix: "if its offsets were reset on either cluster since, a failover may skip records. Otherwise this is expected on the " +
+			"way back: cutover sets the offset when it moves the group back",
 	}
 }

@@ -99,6 +99,7 @@ func TestLastCommitBeforeAFailoverIsNoSkip(t *testing.T) {
 				f.expect(20, "billing", tc.want, tc.onTarget)
 				if tc.want == StateInexact {
 					f.assertLogged("a.orders-0 stays at offset 305, which its consumers may have reached before they moved; only offsets up to 290 are")
+					f.assertLogged("if its offsets were reset on either cluster since, a failover may skip records")
 				}
 				w.a.commitWith(0, "", "billing", 100) // a rewind: the group wants the records again
 				f.expect(20, "billing", StateWouldSkipRecords, tc.onTarget)
