@@ -13,7 +13,8 @@ import (
 // operator does that, and then ticks the step off.
 type Replay struct {
 	*snapshot.LeftBehind
-	// ExportCommand is set unless all those records are saved.
+	// ExportCommand is set unless all those records are saved, or a later failover has taken place. The command would then
+	// replace that failover's export.
 	ExportCommand string `json:"exportCommand,omitempty"`
 	// CompactedTopics are those in which a replayed record may replace a newer value of its key.
 	CompactedTopics []string `json:"compactedTopics,omitempty"`
@@ -29,7 +30,7 @@ func (r *route) replayOf(left *snapshot.LeftBehind, flows history.FlowsBySource)
 		DoneCommand:     r.RunCommand(wave, "--accept", AcceptReplayed),
 		DeclineCommand:  r.RunCommand(wave, "--accept", AcceptNoReplay),
 	}
-	if !left.IsSaved() {
+	if !left.IsSaved() && r.history.IsOfLastOutage(left) {
 		replay.ExportCommand = r.CompareCommand(ExportFlags(r.history.ExportFileOf(left.From), left.From, left.To)...)
 	}
 	return replay

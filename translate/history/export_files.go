@@ -104,11 +104,17 @@ func (s Store) checkRecorded(t ExportedTopic, files exportFiles) error {
 				return errLacksRecords
 			}
 		}
-		if errors.Is(err, fs.ErrPermission) { // an export is private, and a service runs as another user
+		if mayBePrivateExport(path, info != nil, err) {
 			return nil
 		}
 		return err
 	})
+}
+
+// mayBePrivateExport reports whether an error only shows that the export belongs to another user, as it does for a service.
+// A working directory that may not be searched denies every relative path, which says nothing about the file.
+func mayBePrivateExport(path string, exists bool, err error) bool {
+	return errors.Is(err, fs.ErrPermission) && (exists || filepath.IsAbs(path))
 }
 
 // mayBeIn reports whether a file has enough records at the offsets of t.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -107,5 +108,18 @@ func TestUnrecordedExportIsUsedOrItsFaultIsNamed(t *testing.T) {
 		if got := describeExport(h); got != want {
 			t.Errorf("%.50q: %s, want %s", text, got, want)
 		}
+	}
+}
+
+func TestDeniedWorkingDirectoryShowsNoExport(t *testing.T) {
+	absolute := filepath.Join(t.TempDir(), "lost.jsonl")
+	got := []bool{
+		mayBePrivateExport("lost.jsonl", false, fs.ErrPermission),
+		mayBePrivateExport("lost.jsonl", true, fs.ErrPermission),
+		mayBePrivateExport(absolute, false, fs.ErrPermission),
+		mayBePrivateExport(absolute, false, errNotFound),
+	}
+	if fmt.Sprint(got) != "[false true true false]" {
+		t.Error(got)
 	}
 }

@@ -86,6 +86,15 @@ func TestSecondFailoverKeepsThePendingReplay(t *testing.T) {
 	}
 }
 
+func TestOnlyTheLastOutageHasTheSuggestedExport(t *testing.T) {
+	h := earlierRelease(t)
+	second := *h.Written[0].Move
+	h = again(h, &second)
+	if all := h.LeftBehind(); len(all) != 2 || h.IsOfLastOutage(all[0]) || !h.IsOfLastOutage(all[1]) {
+		t.Errorf("%+v", all)
+	}
+}
+
 func TestRecreatedTopicKeepsThePendingReplay(t *testing.T) {
 	h := earlierRelease(t)
 	h.PlanOf(h.Written[1]).Groups[0].Rows[0].TopicID = "old"
