@@ -65,6 +65,23 @@ func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target 
 	return pairs
 }
 
+// ExcludedReplicas returns the topics that the flow's filters leave out, although the target has a topic of the same name and
+// the flow keeps names. The way back from a failover excludes its topics so.
+func (t TopicSelection) ExcludedReplicas() (topics []string) {
+	if t.Flow == nil {
+		return nil
+	}
+	view := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{*t.Flow}}).Flows[0]
+	for _, topic := range t.SourceTopics {
+		isOfApplications := !view.IsKafkaOrMM2InternalTopic(topic) && !view.IsNeverReplicatedTopic(topic)
+		isExcluded := isOfApplications && view.SourceTopicFilterDecision(topic).Excluded && !t.selects(view, topic)
+		if isExcluded && view.TargetTopicName(topic) == topic && slices.Contains(t.TargetTopics, topic) {
+			topics = append(topics, topic)
+		}
+	}
+	return topics
+}
+
 func (t TopicSelection) selects(view *flow.Flow, topic string) bool {
 	switch {
 	case t.TopicFilter != nil && !t.TopicFilter(topic):

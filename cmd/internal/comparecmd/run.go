@@ -87,6 +87,10 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	along.Source, along.Target = sides.source.Alias, sides.target.Alias
 	if o.Export != "" && len(o.Topics) == 0 {
 		choice.ExplicitTopics = o.failedOverTopics(along, choice)
+		if excluded := choice.ExcludedReplicas(); len(excluded) > 0 && len(choice.ExplicitTopics) == 0 {
+			o.Streams.Notef("the export omits %s, which the flow excludes. After a failover, run it where the failover's history is, "+
+				"or name the topics with --topic", flow.JoinTruncated(excluded, 5))
+		}
 	}
 	choice.FindTargetsByContent = func(topics []string) (planner.TargetCandidates, error) {
 		limit, _ := cmdline.ParseBudget(cmdline.DefaultBudget)
