@@ -18,7 +18,7 @@ func namePossibleLoss(model *flow.Model, r *finding.Report) {
 	}
 	addToSummary(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
 	addToSummary(&r.Summary, describeUncommitted(r.Groups),
-		"mm2doctor cutover sets such offsets; without one, auto.offset.reset=earliest skips nothing")
+		"the cutover command sets such offsets; without one, auto.offset.reset=earliest skips nothing")
 	addToSummary(&r.Summary, describeFormerTopics(model, r.Groups), "delete those offsets on the target")
 	addToSummary(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
 }

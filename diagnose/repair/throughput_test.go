@@ -55,9 +55,9 @@ func TestRestartTellsWhatIsReplicatedAgain(t *testing.T) {
 		step Step
 		want string
 	}{
-		{"nothing stored", late, restart, "1000"},
-		{"a changed setting", late, SetSourceConnectorConfigStep(late, mm2.KeyTasksMax, "2"), "1000"},
-		{"an upgrade", late, UpgradeStep(mm2.RecommendedRelease), "1000"},
+		{"nothing stored", late, restart, "1,000"},
+		{"a changed setting", late, SetSourceConnectorConfigStep(late, mm2.KeyTasksMax, "2"), "1,000"},
+		{"an upgrade", late, UpgradeStep(mm2.RecommendedRelease), "1,000"},
 		{"another connector", late, RestartStep{flow.CheckpointConnectorClass}, ""},
 		{"a part stored", replicatedAgo(300_000, storedAt(399)), restart, "600"},
 		{"all stored", replicatedAgo(300_000, storedAt(999)), restart, ""},

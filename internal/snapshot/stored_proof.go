@@ -17,8 +17,8 @@ type StoredProof struct {
 }
 
 // SavedOffset is the translation that a state file keeps for a group, where MirrorMaker 2 commits no offset: in a
-// topic that was replicated from the target, without group offset sync, or for a busy group above its checkpoint. Unlike a
-// StoredProof, it may rest on assumptions.
+// topic that was replicated from the target, without group offset sync, or above the checkpoint of a group that is busy or
+// whose offset is assumed. Unlike a StoredProof, it may rest on assumptions.
 type SavedOffset struct {
 	Group         string `json:"group"`
 	Topic         string `json:"topic"` // source topic name

@@ -163,7 +163,7 @@ func writeObstacle(out *layout.FieldWriter, number int, obstacle cutover.Obstacl
 func describeFailover(f *cutover.FailoverCost) string {
 	text := cmp.Or(f.Headline, f.Text) + "."
 	if f.Unreplicated != nil && !f.Unreplicated.IsZeroCount() {
-		text += " Separately, " + f.Unreplicated.String() + " unreplicated records would be lost."
+		text += " Separately, " + f.Unreplicated.WithNoun("unreplicated record") + " would be lost."
 	}
 	if f.Headline != "" {
 		text += " mm2doctor diagnose has the details."

@@ -169,16 +169,16 @@ func (p offsetAhead) Describe(fd *finding.Finding) {
 	fd.Cause += ", and MirrorMaker 2 never lowers an offset. " + p.likelyReason() +
 		otherWriterHint(row)
 
-	const skips = "If the committed offset on %s is correct, a consumer that fails over skips %s %d offsets."
+	const skips = "If the committed offset on %s is correct, a consumer that fails over skips %s %s offsets."
 	switch {
 	case p.mayBeRight():
 		fd.Consequence = ""
 	case p.offset > p.exactAtMost && offsetbounds.MayPassOnlyCompacted(row):
-		fd.Consequence = fmt.Sprintf(skips, f.Source, "whatever compaction has left of at least", p.offset-p.exactAtMost)
+		fd.Consequence = fmt.Sprintf(skips, f.Source, "whatever compaction has left of at least", finding.FormatCount(p.offset-p.exactAtMost))
 	case p.offset > p.exactAtMost:
-		fd.Consequence = fmt.Sprintf(skips, f.Source, "at least", p.offset-p.exactAtMost)
+		fd.Consequence = fmt.Sprintf(skips, f.Source, "at least", finding.FormatCount(p.offset-p.exactAtMost))
 	default:
-		fd.Consequence = fmt.Sprintf(skips, f.Source, "up to", p.offset-checkpoint.Downstream)
+		fd.Consequence = fmt.Sprintf(skips, f.Source, "up to", finding.FormatCount(p.offset-checkpoint.Downstream))
 	}
 }
 
