@@ -49,6 +49,12 @@ var glossaryAliases = map[string]string{
 	"log start":                "log start offset",
 	"log end":                  "log end offset",
 	"budget":                   "read budget",
+	"source commit":            "committed offset",
+	"target commit":            "committed offset",
+	"sync is off":              "group offset sync",
+	"sync is disabled":         "group offset sync",
+	"accuracy":                 "stage",
+	"consumer lag":             "lag",
 	"dedicated":                "dedicated mode",
 }
 

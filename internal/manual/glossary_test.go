@@ -66,6 +66,11 @@ func TestGlossaryEntry(t *testing.T) {
 // Each phrase belongs to the word's meaning, so a word that leads to another subject fails.
 func TestWordsOfTheScreensLeadToTheirMeaning(t *testing.T) {
 	for word, want := range map[string]string{
+		"accuracy":           "the accuracy of those offsets",
+		"lag":                "lag is consumer lag",
+		"source commit":      "next record that a group would consume",
+		"sync is off":        "sync.group.offsets.enabled",
+		"target commit":      "next record that a group would consume",
 		"abandoned":          "it has no members, and retention",
 		"apply":              "commit the offsets of a",
 		"assumed":            "as long as some assumption is true",
@@ -99,7 +104,7 @@ func TestWordsOfTheScreensLeadToTheirMeaning(t *testing.T) {
 		"quiet period":       "your applications have really stopped",
 		"read budget":        "reads in one run",
 		"refused":            "if writing it would be unsafe",
-		"rehearsal":          "failover command with `--dry-run`",
+		"rehearsal":          "--source-lost`, with `--dry-run`",
 		"replay":             "produce them again",
 		"resumes":            "continue from its offsets there",
 		"return flow":        "the flow b->a",

@@ -39,7 +39,7 @@ func TestExplainFindsWhatIsPasted(t *testing.T) {
 		"Exit status 5.": "exit 5\n",
 		"exit codes":     "exit 0\n",
 		"quiet period":   "quiet period\n\nThe time for which",
-		"unverified":     "unverified\n\nNothing shows",
+		"unverified":     "unverified\n\nA translated offset is unverified if nothing shows",
 		"712":            "MM2D-712",
 	} {
 		var out strings.Builder
@@ -85,7 +85,7 @@ func TestIDsDoNotLeadToUnrelatedPages(t *testing.T) {
 	}{
 		{"shared-topcs", false, `Did you mean "shared-topics"?`},
 		{"shared-topics", true, "Groups outside the wave"},
-		{"interrupted", false, "before it wrote anything"},
+		{"interrupted", false, "before it changed any offset"},
 	} {
 		var out strings.Builder
 		err := explain(&term.Streams{Out: &out, Err: &out, Env: func(string) string { return "" }}, tt.word, tt.full)
