@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -31,7 +32,7 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		Why:        "its consumers are active on " + row.Flow.Target,
 	}}
 	if state != snapshot.Known {
-		return out
+		return withoutCommitOnTarget(row, out)
 	}
 	start := row.TargetPartition().ValueOr(snapshot.Partition{}).Start.ValueOr(0)
 	switch {
@@ -60,6 +61,17 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		}
 	}
 	return out
+}
+
+// withoutCommitOnTarget takes the prediction for a group whose members on the target have no commit in the partition. Unless
+// the group has moved, they only keep MirrorMaker 2 from committing its checkpoint, and auto.offset.reset decides in a failover.
+func withoutCommitOnTarget(row flow.GroupPartition, resumed Prediction) Prediction {
+	sourceOffset, target := row.SourceOffset().ValueOr(-1), row.TargetPartition().OrZero()
+	isCommitBlocked := sourceOffset >= 0 && row.Checkpoint().Known() && !residence.HasMoved(row)
+	if !isCommitBlocked || !target.End.Known() {
+		return resumed
+	}
+	return failoverWithoutUsableOffset(row, offsetbounds.Of(row, sourceOffset), target, loss.Count{})
 }
 
 // failoverToWrongTopic returns the prediction for a group that consumes another topic on the target than the

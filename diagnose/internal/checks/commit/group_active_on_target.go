@@ -119,9 +119,13 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 		origin = "C"
 	}
 	fd.AddEvidence("waiting", fmt.Sprintf("%s = %d", origin, p.blocked.offset))
-	fd.Cause += fmt.Sprintf(". The broker rejects MirrorMaker 2's commit while the group has members "+
-		"(UNKNOWN_MEMBER_ID). The group's offset there stays at %s, although it should advance to "+
-		"%d", targetOffsetText(p.row), p.blocked.offset)
+	fd.Cause += ". The broker rejects MirrorMaker 2's commit while the group has members (UNKNOWN_MEMBER_ID). "
+	if p.row.TargetOffset().Absent() {
+		fd.Cause += fmt.Sprintf("The group has no offset there, although it should have %d", p.blocked.offset)
+		fd.Consequence = "The group gets no offsets on " + f.Target + ". After a failover, auto.offset.reset decides where it starts."
+		return
+	}
+	fd.Cause += fmt.Sprintf("The group's offset there stays at %s, although it should advance to %d", targetOffsetText(p.row), p.blocked.offset)
 	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ". After a " +
 		"failover, the group continues from the offsets that its consumers on " + f.Target + " commit."
 }
@@ -142,7 +146,7 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 		f.Target, group, f.Name())
 	if p.runsOnBoth {
 		ifMoved = fmt.Sprintf("If it is meant to run on both clusters, declare homes: {%q: [%s, %s]} in .mm2doctor.yaml. "+
-			"Then, or if it is moving to %[3]s, add the group to groups.exclude of %s", group, f.Source, f.Target, f.Name())
+			"In that case, and also if it is moving to %[3]s, add the group to groups.exclude of %s", group, f.Source, f.Target, f.Name())
 	}
 	stop := stopConsumersFix(f, group, memberList(members), closing)
 	return stopOrExcludeFixes(p.row, stop, excludeGroupsFix(f, m.GroupPartitions(), ifMoved))
