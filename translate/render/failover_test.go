@@ -1,8 +1,11 @@
 package render
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -73,5 +76,17 @@ func TestStartStepsOfASelectionFromCheckpoints(t *testing.T) {
 	p.Groups = []plan.Group{{TargetGroup: "billing", Rows: []plan.Row{row}}}
 	if got, want := startSteps(p, nil)[0].text, "start the consumers of billing on b, with auto.offset.reset=earliest"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestSkipOfARefusedGroupIsConditionalIfItRunsOnTheTarget(t *testing.T) {
+	for code, want := range map[finding.Code]bool{codes.RefusedActiveGroup: true, codes.PlanStale: false} {
+		refused := []plan.Row{{Action: plan.ActionRefused, CurrentImpact: &plan.OffsetImpact{Skipped: 50, IsExact: true}}}
+		out := newPrinter(&plan.Plan{To: plan.Cluster{Alias: "b"}, Groups: []plan.Group{{RefusalCode: code, Rows: refused}}}, Options{})
+		out.writeTotals()
+		text := strings.Join(strings.Fields(out.String()), " ")
+		if !strings.Contains(text, "at least 50 records") || strings.Contains(text, "unless the consumers on b have processed them") != want {
+			t.Errorf("%v: %s", code, text)
+		}
 	}
 }

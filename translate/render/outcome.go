@@ -49,8 +49,8 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	return t.flush(w)
 }
 
-// stepsAfterWrite returns what is left to do once the write has ended: in a failover, or for the groups that still run on
-// the source.
+// stepsAfterWrite returns what is left to do once the write has ended: in a failover, for the groups that still run on
+// the source, or to finish a move.
 func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
 	if t.isFailover() && !out.DryRun && out.Refusal == nil {
 		return startSteps(t.plan, groupsUnreadyAfterWrite(out))
@@ -60,13 +60,23 @@ func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
 	}
 	running := t.plan.GroupsActiveOnSource()
 	if len(running) == 0 {
-		return nil
+		return stepsOfMove(t.plan, out)
 	}
 	if slices.ContainsFunc(t.plan.Groups, mayExpireOnStop) {
 		steps = append(steps, step{text: "keep a plan (--plan-out), because Kafka may expire a group's offsets once it stops"})
 	}
 	text := fmt.Sprintf("before a failover, stop the consumers of %s on %s, and translate again", formatIDs(running), t.plan.From.Alias)
 	return append(steps, step{text: text})
+}
+
+// stepsOfMove is worded as an offer, because the write may only have brought a standby up to date. translate records no move,
+// so a later diagnosis can tell it from a test only by the declared home.
+func stepsOfMove(p *plan.Plan, out *apply.Outcome) []step {
+	if !isPlainSuccess(out) || out.DryRun || p.Summary.Refused > 0 {
+		return nil
+	}
+	return []step{{text: fmt.Sprintf("to move the groups, start their consumers on %s. Then add the groups to MirrorMaker 2's "+
+		"groups.exclude, and declare %[1]s as their home (mm2doctor explain home)", p.To.Alias)}}
 }
 
 // isPlainSuccess reports whether every offset was either written by this run or already correct.

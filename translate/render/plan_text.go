@@ -242,8 +242,11 @@ func (t *printer) writeTotals() {
 		}
 	}
 	if skipped := skippedByRefused(p); skipped > 0 {
-		t.label("Warning", term.StyleError,
-			"a failover now would skip at least "+finding.CountWithNoun(int(skipped), "record")+" in the refused partitions")
+		text := "a failover now would skip at least " + finding.CountWithNoun(int(skipped), "record") + " in the refused partitions"
+		if slices.ContainsFunc(p.Groups, runsOnTarget) {
+			text += ", unless the consumers on " + p.To.Alias + " have processed them"
+		}
+		t.label("Warning", term.StyleError, text)
 	}
 }
 
@@ -276,6 +279,8 @@ func duplicatesText(p *plan.Plan, all *impact) string {
 	}
 	return text
 }
+
+func runsOnTarget(g plan.Group) bool { return g.RefusalCode == codes.RefusedActiveGroup }
 
 // skippedByRefused counts the records that consumers would skip because refused partitions keep their current target offsets.
 func skippedByRefused(p *plan.Plan) (records int64) {
