@@ -54,6 +54,9 @@ var glossaryAliases = map[string]string{
 	"sync is off":              "group offset sync",
 	"sync is disabled":         "group offset sync",
 	"accuracy":                 "stage",
+	"has moved":                "moved",
+	"mostly rounding":          "rounding",
+	"proofs":                   "proved",
 	"consumer lag":             "lag",
 	"dedicated":                "dedicated mode",
 }
