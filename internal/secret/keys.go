@@ -12,12 +12,12 @@ import (
 const (
 	PasswordWords = `(?:pass?w(?:or)?d|pwd|passphrase|(?:key|store)[._-]?pass|secret)`
 	KeyWords      = `(?:` + PasswordWords + `|token|credential|jaa?ss?\.\w+|user\.info|licen[sc]e|keystore\.key|` +
-		`(?:api|access|private|account)[._-]?key)`
+		`(?:api|access|private|account)[._-]?key|[a-xz0-9._-]pass\b|[._-]pw\b)` // dbpass, but not bypass
 )
 
 // keyWordParts has a part of every match of KeyWords.
 var keyWordParts = []string{
-	"pas", "pwd", "secret", "token", "credential", "jas", "jaas", "user.info", "licen", "key",
+	"pas", "pw", "secret", "token", "credential", "jas", "jaas", "user.info", "licen", "key",
 }
 
 var (
