@@ -52,6 +52,9 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 			fmt.Fprintf(o.streams.Err, "%s: the fix for %s is not in the diff, since its line holds a secret; "+
 				"--fix applies it\n", f.Subject.File, f.Code)
 		}
+		if !o.Quiet {
+			fmt.Fprint(o.streams.Err, describeLeftByDiff(r, withheld))
+		}
 	}
 	if !o.Fix || o.Diff {
 		judge(texts)
@@ -90,6 +93,23 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		fmt.Fprint(o.streams.Err, left)
 	}
 	return r.Files, nil
+}
+
+// describeLeftByDiff lists what --fix would leave. withheld are the findings that it would fix, although the diff omits them.
+func describeLeftByDiff(r fix.ApplyResult, withheld []finding.Finding) (left string) {
+	remaining := slices.DeleteFunc(slices.Clone(r.Remaining), func(f finding.Finding) bool {
+		return slices.ContainsFunc(withheld, func(w finding.Finding) bool { return w.Slug == f.Slug && w.Subject == f.Subject })
+	})
+	for _, t := range r.Files {
+		left += describeLeft(t.Name, remaining)
+	}
+	switch {
+	case left != "" && len(r.Fixed) > 0:
+		return "line numbers are those after the diff is applied\n" + left
+	case left != "" && len(withheld) == 0:
+		return "--fix would change nothing\n" + left
+	}
+	return left
 }
 
 // describeLeft lists the lines of a file's warnings and errors that --fix has left, by reason. It returns "" if there are none.
