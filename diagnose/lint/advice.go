@@ -43,7 +43,7 @@ func (t *trial) soundRemedy(r remedy) remedy {
 	o := t.worstOutcomeOf(r)
 	if len(o.objections()) == 0 {
 		r.isUntried = o.isOverBudget
-		return r
+		return r.withLostExcludes(o)
 	}
 	if completed, ok := t.withFollowUps(r, o); ok {
 		return completed
@@ -56,6 +56,18 @@ func (t *trial) soundRemedy(r remedy) remedy {
 		}
 	}
 	return t.withheld(r, o)
+}
+
+// withLostExcludes tells how to keep the default of groups.exclude, if the remedy renames a key to that and so replaces it.
+func (r remedy) withLostExcludes(o outcome) remedy {
+	for _, d := range o.newWarnings {
+		isRenamedTo := func(c change) bool { return c.kind == renameKey && c.key == d.at.key }
+		if d.slug == slugs.DefaultExcludeLost && slices.ContainsFunc(r.changes, isRenamedTo) {
+			r.text = fmt.Sprintf("%s The list then replaces the default, so also, to avoid %s: %s", sentence(r.text), d.name(), d.fixes[0].text)
+			break
+		}
+	}
+	return r
 }
 
 // withFollowUps adds the remedies for the errors that a remedy uncovers, such as a bad value behind a misspelled key.

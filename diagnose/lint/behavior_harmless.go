@@ -6,12 +6,11 @@ import (
 )
 
 // tuningMinimums lists the settings that an automatic fix may put into effect, each with its lowest harmless value.
-// They decide how fast, how often and with how many replicas, but not what is replicated or where state is kept. A
-// negative interval would turn its task off.
+// They decide how fast and how often, but not what is replicated or where state is kept. A negative interval would turn
+// its task off. No replication factor is harmless: a low one can lose records, and one above the broker count fails.
 var tuningMinimums = map[string]int64{
 	"tasks.max":                           1,
 	"offset.lag.max":                      0,
-	"replication.factor":                  1, // also of the internal topics
 	"refresh.topics.interval.seconds":     1,
 	"refresh.groups.interval.seconds":     1,
 	"emit.checkpoints.interval.seconds":   1,
@@ -28,8 +27,6 @@ var tuningMinimums = map[string]int64{
 	"linger.ms":                           0,
 	"max.poll.records":                    1,
 }
-
-// position is where a key is written in its file.
 
 func (c change) isTuning() bool {
 	number, err := strconv.ParseInt(strings.TrimSpace(c.value), 10, 64)

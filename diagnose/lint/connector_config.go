@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -79,6 +80,9 @@ func (c connectorConfig) checkField(f confdoc.Field, at location, context keyCon
 	value := conf.KubernetesScalarValue(f.Value)
 	context.value = value
 	verdict := classifyConnectorKey(f.Key, context)
+	if meant := c.keyMeantByAlias(f.Key); meant != "" && verdict.slug() == slugs.UnknownKey {
+		verdict = untypedKey(f.Key).withReplacement(aliasOnConnector, meant)
+	}
 	if c.mirror != nil {
 		verdict = classifyOperatorKey(f.Key, verdict, c.component)
 	}
@@ -91,6 +95,42 @@ func (c connectorConfig) checkField(f confdoc.Field, at location, context keyCon
 		found = append(found, placeholder{at: at})
 	}
 	return append(found, verdict.problems(writtenValue{setup: c.setup, at: at, raw: value})...)
+}
+
+// keyMeantByAlias returns what a connector reads instead of a key with a cluster alias as its prefix, such as
+// source.cluster.security.protocol for a.security.protocol. It returns "" for other keys, and if that one is set too.
+func (c connectorConfig) keyMeantByAlias(key string) string {
+	source, target := c.node.AtPath(mm2.KeySourceAlias).ScalarText(), c.node.AtPath(mm2.KeyTargetAlias).ScalarText()
+	if c.mirror != nil {
+		source, target = c.mirror.Source, c.mirror.Target
+	}
+	alias := longestAliasPrefix(key, []string{source, target})
+	if alias == "" || source == target {
+		return ""
+	}
+	side, rest := "target.", strings.TrimPrefix(key, alias+".")
+	if alias == source {
+		side = "source."
+	}
+	client, name, isOfClient := cutClient(rest)
+	k, _ := conf.LookupKafkaKey(name)
+	var meant string
+	switch isOfConnection := conf.IsClusterConnectionKey(rest, c.setup.version); {
+	case isOfConnection && c.mirror != nil:
+		return "the section of the cluster " + alias
+	case isOfConnection:
+		meant = side + "cluster." + rest
+	case !isOfClient || k.ReadBy&client.reads == 0 || isGroupMembershipKey(name):
+		return ""
+	case client == producerClient && alias == target: // the worker's producer writes the replicated records
+		meant = client.prefix + "override." + name
+	default:
+		meant = side + rest
+	}
+	if c.node.Field(meant) != nil {
+		return ""
+	}
+	return meant
 }
 
 // nestedSetting is a map or list in a connector's configuration, which Connect takes as a flat map of strings.

@@ -80,6 +80,11 @@ func checkEntry(s *setup, e confdoc.PropertyEntry) problems {
 	if unknownAlias != nil {
 		return problems{unknownAlias}
 	}
+	if verdict.slug() == slugs.UnknownKey {
+		if meant := s.withArrow(e); meant != "" {
+			verdict = untypedKey(e.Key).withReplacement(mistypedArrow, meant)
+		}
+	}
 	if verdict.isTyped || verdict.name != "" && verdict.takesEffect() {
 		return checkKeyAndValue(written, verdict)
 	}

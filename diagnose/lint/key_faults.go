@@ -48,6 +48,7 @@ const (
 	launcherKeyWithPrefix
 	consumerOverride
 	sideWithoutCluster
+	aliasOnConnector
 	connectionKeyWithoutSide
 	groupOnConnector
 	workerKeyOnConnector
@@ -69,6 +70,7 @@ const (
 	misspeltKeyUnderAlias
 
 	// Keys in mm2.properties that need a flow or a cluster alias as their prefix.
+	mistypedArrow
 	mirrorKeyWithoutFlow
 	overrideWithoutFlow
 	pluginKeyWithoutFlow

@@ -41,7 +41,8 @@ func (p ineffectiveKey) describe() draft {
 		fixes:       p.fixes(),
 		isIdleKey:   lack == "" && p.isIdle(),
 	}
-	if isMisspeltAlias := p.fault == misspeltKey && p.similar == "alias"; isMisspeltAlias || p.fault == sideWithoutCluster {
+	isMisspeltAlias := p.fault == misspeltKey && p.similar == "alias"
+	if isMisspeltAlias || slices.Contains([]keyFault{sideWithoutCluster, aliasOnConnector, mistypedArrow}, p.fault) {
 		d.formerSlug = slugs.UnknownKey
 	}
 	if p.replacement != "" {

@@ -218,6 +218,11 @@ var keyWordings = map[keyFault]keyWording{
 		severity: finding.Warning,
 		cause:    "{key} has no effect: address and security settings need the prefix source.cluster. or target.cluster.",
 	},
+	aliasOnConnector: {
+		slug:     slugs.WrongPrefix,
+		severity: finding.Warning,
+		cause:    "A cluster alias works as a prefix only in the mm2.properties of dedicated mode; a connector does not recognize {key}.",
+	},
 	groupOnConnector: {
 		slug:     slugs.NoEffectKey,
 		severity: finding.Warning,
@@ -292,6 +297,11 @@ var keyWordings = map[keyFault]keyWording{
 		severity: finding.Warning,
 		cause: "Unknown setting {key}. It looks like {similar}, which is a MirrorMaker 2 connector setting and " +
 			"has no effect with a cluster prefix.",
+	},
+	mistypedArrow: {
+		slug:     slugs.WrongPrefix,
+		severity: finding.Warning,
+		cause:    "The prefix of a flow needs -> between the two aliases, so {key} is ignored.",
 	},
 	mirrorKeyWithoutFlow: {
 		slug:     slugs.WrongPrefix,

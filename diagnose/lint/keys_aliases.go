@@ -166,10 +166,30 @@ func (p unknownFlow) describe() draft {
 	case p.likelyFlow != "" && !p.isTaken:
 		d.fixes = p.setup.fixBy(newName(p.at, p.likelyFlow+"."+p.key), "If you meant %s, use %[1]s.%s.", p.likelyFlow, p.key)
 		d.fixes[0].isGuess = true
+	case p.flowInListedAliases() != "":
+		name := p.flowInListedAliases()
+		d.fixes = p.setup.fixBy(newName(p.at, name+"."+p.key), "If you meant %s, use %[1]s.%s. The direction is a guess.", name, p.key)
+		d.fixes[0].isGuess = true
 	case len(p.unlisted) > 0:
 		d.fixes = p.setup.textOnlyFix("Add %s to clusters, with its bootstrap.servers, or remove the line.", strings.Join(p.unlisted, " and "))
 	}
 	return d
+}
+
+// flowInListedAliases guesses the flow in a file that lists two clusters, and calls them by two other names in all its flow
+// prefixes, as after copying an example. It returns "" for other files.
+func (p unknownFlow) flowInListedAliases() string {
+	if len(p.listed) != 2 || len(p.unlisted) != 2 || p.source == p.target || p.key == "" {
+		return ""
+	}
+	written, guess := p.setup.aliasesInFlowPrefixes(), p.setup.guessedFlow()
+	switch {
+	case len(written) != 2 || guess == nil:
+		return ""
+	case p.source == written[0]:
+		return guess.Name()
+	}
+	return guess.Target + "->" + guess.Source
 }
 
 // respeltKey returns the key with the listed aliases that its own resemble, or "" if there are none or that key is set.
@@ -200,10 +220,12 @@ func (s *setup) listAliasesFix(unlisted ...string) []remedy {
 		return nil
 	}
 	inFlows := s.aliasesInFlowPrefixes()
-	isUnused := func(alias string) bool { return !inFlows[alias] && len(s.props.EntriesWithPrefix(alias+".")) == 0 }
+	isUnused := func(alias string) bool {
+		return !slices.Contains(inFlows, alias) && len(s.props.EntriesWithPrefix(alias+".")) == 0
+	}
 	aliases := slices.DeleteFunc(mm2.SplitList(entry.Value), isUnused)
 	for _, alias := range aliasesWithBootstrap(s.props) {
-		if inFlows[alias] && !slices.Contains(aliases, alias) {
+		if slices.Contains(inFlows, alias) && !slices.Contains(aliases, alias) {
 			aliases = append(aliases, alias)
 		}
 	}
@@ -218,13 +240,13 @@ func (s *setup) listAliasesFix(unlisted ...string) []remedy {
 	return fix
 }
 
-func (s *setup) aliasesInFlowPrefixes() map[string]bool {
-	aliases := map[string]bool{}
+// aliasesInFlowPrefixes returns each alias once, in the order of the file.
+func (s *setup) aliasesInFlowPrefixes() (aliases []string) {
 	for _, e := range s.props.EffectiveEntries() {
 		if source, rest, isOfFlow := strings.Cut(e.Key, "->"); isOfFlow {
 			target, _, _ := strings.Cut(rest, ".")
-			aliases[source], aliases[target] = true, true
+			aliases = append(aliases, source, target)
 		}
 	}
-	return aliases
+	return slices.DeleteFunc(distinct(aliases), func(alias string) bool { return alias == "" })
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -42,6 +43,30 @@ func classifyEntry(s *setup, e confdoc.PropertyEntry) (keyVerdict, problem) {
 		return keyVerdict{}, unknownAlias{setup: s, at: s.entryLocation(e), alias: alias, listed: aliases, meant: meant}
 	}
 	return classifyDroppedKey(e.Key, at), nil
+}
+
+// arrowLike matches what users write between two aliases in place of "->". It has no "<", which may mean the other direction.
+var arrowLike = lazy.MustCompile(`(?i)^(?:[-_.>~]{1,3}|[-_.]?(?:to|2)[-_.]?)$`)
+
+// withArrow returns a->b.enabled for a key such as a-b.enabled, if a and b are listed aliases. It returns "" for other keys.
+func (s *setup) withArrow(e confdoc.PropertyEntry) string {
+	if s.Deployment == nil {
+		return ""
+	}
+	for _, source := range s.Clusters {
+		rest, hasSource := strings.CutPrefix(e.Key, source.Alias)
+		if !hasSource {
+			continue
+		}
+		for _, target := range s.Clusters {
+			arrow, name, hasTarget := strings.Cut(rest, target.Alias+".")
+			flow := source.Alias + "->" + target.Alias
+			if hasTarget && arrowLike.MatchString(arrow) && source.Alias != target.Alias && classifyConnectorKey(name, s.contextFor(e, flow)).takesEffect() {
+				return flow + "." + name
+			}
+		}
+	}
+	return ""
 }
 
 // longestAliasPrefix returns the alias with which a key starts, or "". Aliases may contain dots.

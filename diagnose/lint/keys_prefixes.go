@@ -16,6 +16,30 @@ func (s *setup) likelyFlows() []*flow {
 	return s.flows
 }
 
+// Aliases that tell the role of their cluster.
+var (
+	sourceLikeAliases = []string{"source", "src", "primary", "active", "main", "old"}
+	targetLikeAliases = []string{"target", "destination", "dest", "dst", "backup", "secondary", "standby", "passive", "dr", "new"}
+)
+
+// guessedFlow returns the flow that a file which names none is most likely for: the one whose aliases tell their roles, or
+// else the first. It returns nil if there is no flow.
+func (s *setup) guessedFlow() *flow {
+	if len(s.flows) == 0 {
+		return nil
+	}
+	fit := func(f *flow) (roles int) {
+		if slices.Contains(sourceLikeAliases, strings.ToLower(f.Source)) {
+			roles++
+		}
+		if slices.Contains(targetLikeAliases, strings.ToLower(f.Target)) {
+			roles++
+		}
+		return roles
+	}
+	return slices.MaxFunc(s.flows, func(a, b *flow) int { return fit(a) - fit(b) })
+}
+
 // prefixKind selects the prefixes of a flow under which mm2.properties can give a setting.
 type prefixKind func(*flow) []string
 

@@ -82,6 +82,8 @@ func classifyOperatorKey(key string, v keyVerdict, component conf.Component) key
 		return v.with(setFromClusterSection, keyFacts{key: key})
 	case patternFields[key] != "" && v.takesEffect():
 		return v.with(filterOnConnector, keyFacts{similar: patternFields[key], replacement: patternFields[key] + " of the mirror"})
+	case v.fault == renamedKey && patternFields[v.similar] != "":
+		v.replacement, v.canRename = patternFields[v.similar]+" of the mirror", false
 	}
 	return v
 }

@@ -72,6 +72,7 @@ var flowRules = []func(*flow) problems{
 	findWorkerOnSource,
 	findFlowNotEnabled,
 	findMissingSourceConnector,
+	findSwitchedOffSource,
 	whenRunning(findAllTopicsExcluded),
 	whenRunning(findMissingCheckpointConnector),
 	whenRunning(findDisabledCheckpoints),

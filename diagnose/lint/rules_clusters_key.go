@@ -116,7 +116,11 @@ func (p missingClusters) describe() draft {
 		cause:       "The clusters setting is missing; connect-mirror-maker does not start without it.",
 		consequence: "MirrorMaker 2 does not start.",
 	}
-	aliases := strings.Join(aliasesWithBootstrap(s.props), ", ")
+	named := aliasesWithBootstrap(s.props)
+	if len(named) < 2 {
+		named = distinct(append(s.aliasesInFlowPrefixes(), named...))
+	}
+	aliases := strings.Join(named, ", ")
 	if !strings.Contains(aliases, ",") {
 		aliases = "SOURCE, TARGET"
 	}

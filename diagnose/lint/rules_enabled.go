@@ -26,8 +26,8 @@ func findFlowNotEnabled(f *flow) problems {
 		}
 		return nil
 	}
-	// A file that mentions no flow at all is reported once, on its first flow.
-	if !f.hasOwnSettings() && (s.flows[0] != f || s.mentionsFlows()) {
+	// A file that mentions no flow at all is reported once, on the likeliest one.
+	if !f.hasOwnSettings() && (s.guessedFlow() != f || s.mentionsFlows()) {
 		return nil
 	}
 	isAnotherEnabled := slices.ContainsFunc(s.flows, func(other *flow) bool { return other.Enabled })
@@ -91,6 +91,9 @@ func (p flowNotEnabled) describe() draft {
 		"Set %s = false, or remove the flow's lines. Enabling it would lead to %s.", key, obstacleMark)[0]
 	if !p.isAnotherEnabled {
 		fixes[0].fallback = nil // the file is meant to run something
+	}
+	if !f.hasOwnSettings() {
+		fixes[0].text += " The file names no flow, so this direction is a guess."
 	}
 	return draft{
 		slug:        slugs.FlowNotEnabled,

@@ -38,21 +38,30 @@ func describeChanges(was, is []FlowSettings) []string {
 
 // flowChanges compares two versions of a flow. A change common to several connectors is listed once.
 func flowChanges(was, is FlowSettings) []string {
-	var out []string
+	var changes []settingChange
 	for i, r := range is.Components {
-		if i >= len(was.Components) || was.Components[i].Component != r.Component {
-			continue
+		if i < len(was.Components) && was.Components[i].Component == r.Component {
+			changes = append(changes, settingChanges(was.Components[i], r, is.Mode)...)
 		}
-		for _, text := range settingChanges(was.Components[i], r, is.Mode) {
-			if text = is.Flow + ": " + text; !slices.Contains(out, text) {
-				out = append(out, text)
-			}
+	}
+	var out []string
+	for _, c := range changes {
+		// A default may be known for only some of the connectors that read the setting.
+		saysMore := func(other settingChange) bool {
+			return other.key == c.key && other.is == c.is && c.was == "" && other.was != ""
+		}
+		text := fmt.Sprintf("%s: %s = %s, was %s", is.Flow, c.key, cmp.Or(c.is, "not set"), cmp.Or(c.was, "not set"))
+		if !slices.Contains(out, text) && !slices.ContainsFunc(changes, saysMore) {
+			out = append(out, text)
 		}
 	}
 	return out
 }
 
-func settingChanges(was, is ComponentSettings, mode mm2.DeploymentMode) []string {
+// settingChange has the descriptions of a setting's old and new value. One is empty if the setting is not set.
+type settingChange struct{ key, was, is string }
+
+func settingChanges(was, is ComponentSettings, mode mm2.DeploymentMode) []settingChange {
 	values, isDefault := map[string][2]string{}, map[string]bool{}
 	for side, list := range [][]EffectiveSetting{was.Settings, is.Settings} {
 		for _, s := range list {
@@ -61,14 +70,14 @@ func settingChanges(was, is ComponentSettings, mode mm2.DeploymentMode) []string
 			values[s.Key], isDefault[s.Key] = pair, s.Default && !s.Secret
 		}
 	}
-	var out []string
+	var out []settingChange
 	for key, pair := range values {
 		newWithDefault := pair[0] == "" && isDefault[key]
 		if pair[0] != pair[1] && !newWithDefault && isUsedBy(key, is.Component, mode) {
-			out = append(out, fmt.Sprintf("%s = %s, was %s", key, cmp.Or(pair[1], "not set"), cmp.Or(pair[0], "not set")))
+			out = append(out, settingChange{key: key, was: pair[0], is: pair[1]})
 		}
 	}
-	slices.Sort(out)
+	slices.SortFunc(out, func(a, b settingChange) int { return cmp.Compare(a.key, b.key) })
 	return out
 }
 

@@ -63,6 +63,9 @@ func suggestName(name string, names []string) string {
 	if len(plain) < 4 || len(name) > 80 {
 		return ""
 	}
+	if n := bareListNames[plain]; slices.Contains(names, n) {
+		return n
+	}
 	if n := matchWithoutExtraWord(plain, names); n != "" {
 		return n
 	}
@@ -96,6 +99,9 @@ func suggestName(name string, names []string) string {
 	return best
 }
 
+// bareListNames maps the names of lists that do not say what they list. In the first MirrorMaker, they selected topics.
+var bareListNames = map[string]string{"whitelist": "topics", "blacklist": "topics.exclude"}
+
 // opposites are pairs of words with opposite meanings, which must not be treated as typos of each other.
 var opposites = [][2]string{{"include", "exclude"}, {"include", "blacklist"}, {"whitelist", "blacklist"},
 	{"min", "max"}, {"source", "target"}, {"enable", "disable"}}
@@ -120,7 +126,7 @@ func matchWithoutExtraWord(plain string, names []string) string {
 			continue
 		}
 		for _, n := range names {
-			if normalizeKey(n) == short {
+			if isPlural := word != "min" && n == short+"s"; isPlural || normalizeKey(n) == short {
 				return n
 			}
 		}

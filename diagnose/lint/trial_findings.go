@@ -13,6 +13,7 @@ type outcome struct {
 	needsOtherAdvice bool // it comes about only together with other remedies
 	cured            []findingKey
 	newErrors        []draft
+	newWarnings      []draft
 	// reversals are new findings whose advice would take the remedy back.
 	reversals []draft
 }
@@ -68,6 +69,8 @@ func compareFindings(before, after []draft, changes []change) (o outcome) {
 			o.reversals = append(o.reversals, d)
 		case d.severity == finding.Error:
 			o.newErrors = append(o.newErrors, d)
+		case d.severity == finding.Warning:
+			o.newWarnings = append(o.newWarnings, d)
 		}
 	}
 	return o

@@ -36,7 +36,7 @@ func (v value) filtered() string {
 func (v value) checkPatterns(patterns []string) (found problems) {
 	isInclude := v.filtered() == v.name
 	if len(patterns) == 0 {
-		if isInclude && !v.setup.isOfDisabledFlow(v.at.key) {
+		if isInclude && !v.setup.isOfDisabledFlow(v.at.key) && !v.setup.isOverriddenByAllFlows(v.at.key) {
 			return v.invalid(v.emptyIncludeFault(), valueFacts{})
 		}
 		return nil
@@ -80,6 +80,16 @@ func (s *setup) isOfDisabledFlow(key string) bool {
 		enabled := f.enabledSetting()
 		return !enabled.IsDefault() && strings.EqualFold(strings.TrimSpace(enabled.Value), "false")
 	})
+}
+
+// isOverriddenByAllFlows reports whether each enabled flow of mm2.properties has its own line for a key without a prefix.
+func (s *setup) isOverriddenByAllFlows(key string) bool {
+	isEnabled := func(f *flow) bool { return f.Enabled }
+	inherits := func(f *flow) bool {
+		_, hasOwn := s.props.Lookup(f.Name() + "." + key)
+		return f.Enabled && !hasOwn
+	}
+	return s.props != nil && slices.ContainsFunc(s.flows, isEnabled) && !slices.ContainsFunc(s.flows, inherits)
 }
 
 func (v value) explainRejectedPatterns(patterns []string, err error) problems {
