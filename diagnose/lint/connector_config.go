@@ -80,7 +80,8 @@ func (c connectorConfig) checkField(f confdoc.Field, at location, context keyCon
 	value := conf.KubernetesScalarValue(f.Value)
 	context.value = value
 	verdict := classifyConnectorKey(f.Key, context)
-	if meant := c.keyMeantByAlias(f.Key); meant != "" && verdict.slug() == slugs.UnknownKey {
+	isUnknown := verdict.slug() == slugs.UnknownKey || verdict.slug() == slugs.MisspeltKey // a short alias passes for a typo
+	if meant := c.keyMeantByAlias(f.Key); meant != "" && isUnknown {
 		verdict = untypedKey(f.Key).withReplacement(aliasOnConnector, meant)
 	}
 	if c.mirror != nil {

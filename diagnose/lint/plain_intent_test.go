@@ -42,7 +42,7 @@ func TestAdviceFollowsWhatWasMeant(t *testing.T) {
 		{flowFromAToB + "a-b.colour = x", slugs.WrongPrefix, nil},
 		{"east->west.topics = orders", slugs.ClustersMissing, []string{"Set clusters = east, west"}},
 		{backupFirst, slugs.FlowNotEnabled, []string{"primary->backup.enabled = true and restart MirrorMaker 2. The file names no flow, so this"}},
-		{noFlow + "X->Y.enabled = true\nY->X.enabled = false", slugs.UnknownAliasInFlow, []string{"use a->b.enabled. The direction is a guess", "use b->a.enabled."}},
+		{noFlow + "X->Y.enabled = true\nY->X.enabled = false", slugs.UnknownAliasInFlow, []string{"a->b.enabled. The direction is a guess", "b->a.enabled."}},
 		{mirrorOfAToB + oldExclude + syncingCheckpoints, slugs.RemovedKey, []string{"Use topicsExcludePattern of the mirror instead"}},
 		{flowFromAToB + "topics =\na->b.topics = x", slugs.FilterTooNarrow, nil},
 		{flowFromAToB + "topics =\na->b.topics = x\nb->a.enabled = true", slugs.FilterTooNarrow, []string{"warning: List the topics"}},
