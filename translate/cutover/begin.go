@@ -112,6 +112,7 @@ func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 		Drill:           r.newDrill(),
 		EarlierDrills:   r.assumedDrills,
 		TakesAll:        r.takesAll,
+		StateFile:       r.StatePath,
 		Accepted:        recorded(ready.Accepted),
 		Unavoidable:     recorded(ready.Unavoidable),
 		Notes:           ready.NotesExcept(NoteResumingFlow),

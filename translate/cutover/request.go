@@ -27,6 +27,7 @@ type Request struct {
 	Planning    operations.Options
 	PlanOptions plan.Options
 	State       *statefile.State // the state file of watch or follow, used if the source is lost; may be nil
+	StatePath   string           // where State was read, unless that was a pipe
 	Diagnosis   diagnose.Options
 
 	IsConsumersOnly bool // the producers keep running

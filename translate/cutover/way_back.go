@@ -157,7 +157,7 @@ func (r *route) stepWithInstructions(ctx context.Context, step history.Step, sta
 	case step.Kind == history.StepKeepState:
 		out.File, out.Service = r.keptStateFile()
 		if out.Service == "" {
-			out.Command = r.WatchCommand("--state-out", cmp.Or(out.File, "positions.json"))
+			out.Command = r.WatchCommand("--state-out", cmp.Or(out.File, r.history.LastStateFile(), "positions.json"))
 		}
 	case step.Arrival != nil:
 		if step.State == history.StepToDo {

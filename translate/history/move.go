@@ -38,6 +38,8 @@ type Move struct {
 	UsesReturnFlow bool `json:"usesReturnFlow,omitempty"`
 	// MayMissEarlyWrites is set if producers may have written to the target before its log end offsets were recorded.
 	MayMissEarlyWrites bool `json:"mayMissEarlyWrites,omitempty"`
+	// StateFile is the path that was given with --state. It is informational: printed commands suggest it.
+	StateFile string `json:"stateFile,omitempty"`
 	// Streams are the Kafka Streams applications among the groups, as the check found them.
 	Streams []StreamsApplication `json:"streams,omitempty"`
 

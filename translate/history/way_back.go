@@ -121,6 +121,14 @@ func (h *History) LastExport() string {
 	return ""
 }
 
+// LastStateFile returns the path of the state file that the failover of WayBack has used, or "" if that is unknown.
+func (h *History) LastStateFile() string {
+	if e, found := h.lastFailoverFromHome(); found {
+		return e.StateFile
+	}
+	return ""
+}
+
 // precedesWayBack reports whether the steps of the way back could be wrong until a task is done. That is assumed of
 // every required task that is not listed here.
 func (h *History) precedesWayBack(t Task) bool {

@@ -146,6 +146,9 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 	if len(o.Flows) > 1 {
 		return q, problem.Usagef("--flow: a wave moves along one flow")
 	}
+	if operations.IsStateFile(o.StateIn) {
+		q.StatePath = o.StateIn
+	}
 	if stopped := input.RunOrAbandon(ctx, func() { q.State, err = o.ReadState() }); stopped != nil { // may block on a pipe
 		return q, stopped
 	}
