@@ -51,9 +51,9 @@ func (a guideAlias) text() (string, bool) {
 }
 
 // GuidePaths returns the path of each page below docs, except those of the codes. They are sorted by name.
-func GuidePaths() []string { return slices.Clone(guidePaths()) }
+func GuidePaths() []string { return slices.Clone(embeddedGuides()) }
 
-var guidePaths = sync.OnceValue(func() (paths []string) {
+var embeddedGuides = sync.OnceValue(func() (paths []string) {
 	for _, folder := range []string{".", "guides", "reference", "internals"} {
 		files, _ := fs.Glob(docs.Pages, path.Join(folder, "*.md")) // Glob fails only on a malformed pattern
 		paths = append(paths, files...)
@@ -63,7 +63,7 @@ var guidePaths = sync.OnceValue(func() (paths []string) {
 })
 
 func guideNames() (names []string) {
-	for _, file := range guidePaths() {
+	for _, file := range GuidePaths() {
 		names = append(names, strings.TrimSuffix(path.Base(file), ".md"))
 	}
 	return names
@@ -71,7 +71,7 @@ func guideNames() (names []string) {
 
 func readGuide(name string) (string, bool) {
 	if i := slices.Index(guideNames(), name); i >= 0 {
-		return read(guidePaths()[i])
+		return read(GuidePaths()[i])
 	}
 	return "", false
 }
