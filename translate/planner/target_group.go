@@ -128,7 +128,7 @@ func (p *drafter) checkOutsideCommits(g *groupDraft) problem {
 }
 
 // outsideCommitSince returns a problem for the first offset that has changed since the earlier read before, and is not
-// attributed to MirrorMaker 2. It returns nil if there is none.
+// attributed to MirrorMaker 2 or follow. It returns nil if there is none.
 func (p *drafter) outsideCommitSince(before *snapshot.Group, g *groupDraft) problem {
 	offsetsBefore := map[kafka.TopicPartition]int64{}
 	for _, commit := range before.Offsets.OrZero() {
@@ -138,13 +138,21 @@ func (p *drafter) outsideCommitSince(before *snapshot.Group, g *groupDraft) prob
 	for _, commit := range g.target.Offsets.OrZero() {
 		partition := kafka.TopicPartition{Topic: commit.Topic, Partition: commit.Partition}
 		was, wasRead := offsetsBefore[partition]
-		hasMoved := wasRead && was != commit.Offset
-		mayBeOfFollow := p.sel.Move != nil && p.sel.Move.IsBesideFollow && commit.LeaderEpoch < 0
-		if hasMoved && !mayBeOfFollow && !committer.AuthorOf(p.evidenceOf(g.target, commit)).Is(committer.MirrorMaker) {
+		if hasMoved := wasRead && was != commit.Offset; hasMoved && !p.isOfStandby(g.target, commit) {
 			return outsideCommit{g, partition, was, commit.Offset}
 		}
 	}
 	return nil
+}
+
+// isOfStandby reports whether a commit on the target is attributed to what keeps the group's offsets ready there:
+// MirrorMaker 2, or a follow that still runs.
+func (p *drafter) isOfStandby(g *snapshot.Group, commit snapshot.CommittedOffset) bool {
+	isBesideFollow := p.sel.Move != nil && p.sel.Move.IsBesideFollow
+	evidence := p.evidenceOf(g, commit)
+	evidence.FollowsOwnWrite = isBesideFollow // follow never stamps a leader epoch
+	author := committer.AuthorOf(evidence)
+	return author.Is(committer.MirrorMaker) || isBesideFollow && author.MayBe(committer.OwnTool)
 }
 
 // evidenceOf returns the facts from which package committer infers who made a commit on the target. If the groups were
