@@ -22,7 +22,8 @@ type Replay struct {
 	DeclineCommand  string   `json:"declineCommand"`
 }
 
-func (r *route) replayOf(left *snapshot.LeftBehind, flows history.FlowsBySource) *Replay {
+func (r *route) replayOf(task history.Task, flows history.FlowsBySource) *Replay {
+	left := task.LeftBehind
 	wave := &history.Wave{Name: left.Wave, Flow: mm2.FlowID{Source: left.From, Target: left.To}.String()}
 	replay := &Replay{
 		LeftBehind:      left,
@@ -30,7 +31,7 @@ func (r *route) replayOf(left *snapshot.LeftBehind, flows history.FlowsBySource)
 		DoneCommand:     r.RunCommand(wave, "--accept", AcceptReplayed),
 		DeclineCommand:  r.RunCommand(wave, "--accept", AcceptNoReplay),
 	}
-	if !left.IsSaved() && r.history.IsOfLastOutage(left) {
+	if !left.IsSaved() && task.IsOfLastOutage {
 		replay.ExportCommand = r.CompareCommand(ExportFlags(r.history.ExportFileOf(left.From), left.From, left.To)...)
 	}
 	return replay

@@ -57,7 +57,7 @@ func (r *route) withInstructions(remaining []history.Task, flows history.FlowsBy
 			task.RenamesTopics = f.EffectiveReplicationPolicy().Kind == mm2.PolicyDefault
 		}
 		if t.LeftBehind != nil {
-			task.Replay = r.replayOf(t.LeftBehind, flows)
+			task.Replay = r.replayOf(t, flows)
 		}
 		if t.Failure != nil {
 			task.Failure = t.Failure.ConnectorClass + ": " + t.Failure.Message

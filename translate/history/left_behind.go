@@ -265,9 +265,3 @@ func (f failbackFindings) passed() (groups []snapshot.PassedRecords) {
 
 // ExportFileOf returns where to save the records that the last failover from a cluster has left there. There must be one.
 func (h *History) ExportFileOf(alias string) string { return h.lastOutageOf(alias).suggestedExport() }
-
-// IsOfLastOutage reports whether no later failover has left the same cluster.
-func (h *History) IsOfLastOutage(left *snapshot.LeftBehind) bool {
-	last := h.lastOutageOf(left.From)
-	return last != nil && left.FailedOver >= last.failovers[0].Times.Written.UnixMilli()
-}

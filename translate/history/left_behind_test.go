@@ -89,9 +89,11 @@ func TestSecondFailoverKeepsThePendingReplay(t *testing.T) {
 func TestOnlyTheLastOutageHasTheSuggestedExport(t *testing.T) {
 	h := earlierRelease(t)
 	second := *h.Written[0].Move
-	h = again(h, &second)
-	if all := h.LeftBehind(); len(all) != 2 || h.IsOfLastOutage(all[0]) || !h.IsOfLastOutage(all[1]) {
-		t.Errorf("%+v", all)
+	for history, want := range map[*History]bool{h: true, again(earlierRelease(t), &second): false} {
+		tasks := replayTasks(PairState{LeftBehind: history.LeftBehind()}, "a")
+		if len(tasks) != 1 || tasks[0].IsOfLastOutage != want {
+			t.Errorf("got %+v, want IsOfLastOutage %v", tasks, want)
+		}
 	}
 }
 

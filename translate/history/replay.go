@@ -58,8 +58,11 @@ func (s Store) RecordReplay(w *Wave, waves []*Wave, lost string, replay Replay) 
 // replayed them or has declined that.
 func replayTasks(pair PairState, aliases ...string) (tasks []Task) {
 	for _, alias := range aliases {
-		if left := pair.LeftBehind.Of(alias).AwaitingReplay(); left != nil {
-			tasks = append(tasks, replayTask(left))
+		outages := pair.LeftBehind.Of(alias)
+		if left := outages.AwaitingReplay(); left != nil {
+			task := replayTask(left)
+			task.IsOfLastOutage = left == outages.Last()
+			tasks = append(tasks, task)
 		}
 	}
 	return tasks

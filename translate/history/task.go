@@ -23,6 +23,8 @@ type Task struct {
 	Failure    *Failure             // set for TaskRepairFlow
 	ExportFile string               // set for TaskExportLost
 	LeftBehind *snapshot.LeftBehind // set for TaskReplayLost
+	// IsOfLastOutage is set with LeftBehind if no later failover has left the same cluster.
+	IsOfLastOutage bool
 
 	// OldTaskSeconds is how long a checkpoint task with the earlier settings may go on committing after a change.
 	OldTaskSeconds int64

@@ -63,12 +63,12 @@ func describeReplayGoal(left *snapshot.LeftBehind, o Options) string {
 func writeReplay(out *layout.FieldWriter, label string, replay *cutover.Replay, o Options) {
 	out.Field(layout.Field{Label: label, Text: describeReplayGoal(replay.LeftBehind, o)})
 	files := strings.Join(replay.Files, ", ")
-	switch {
-	case replay.ExportCommand != "":
-		out.Field(layout.Field{Label: "first", Text: "Not all of them are in an export. Save them:", Command: replay.ExportCommand})
-		files = "the export"
-	case !replay.IsSaved():
-		out.Field(layout.Field{Label: "first", Text: "Not all of them are in an export. Save them to a new file with mm2doctor compare --export."})
+	if !replay.IsSaved() {
+		how := "Save them:"
+		if replay.ExportCommand == "" {
+			how = "Save them to a new file with mm2doctor compare --export."
+		}
+		out.Field(layout.Field{Label: "first", Text: "Not all of them are in an export. " + how, Command: replay.ExportCommand})
 		files = "the export"
 	}
 	out.Field(layout.Field{Label: "how", Text: fmt.Sprintf("Produce the lines of %s to their topics on %q; mm2doctor explain way-back "+
