@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -32,7 +31,7 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		Why:        "its consumers are active on " + row.Flow.Target,
 	}}
 	if state != snapshot.Known {
-		return withoutCommitOnTarget(row, out)
+		return out
 	}
 	start := row.TargetPartition().ValueOr(snapshot.Partition{}).Start.ValueOr(0)
 	switch {
@@ -63,15 +62,15 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 	return out
 }
 
-// withoutCommitOnTarget takes the prediction for a group whose members on the target have no commit in the partition. Unless
-// the group has moved, they only keep MirrorMaker 2 from committing its checkpoint, and auto.offset.reset decides in a failover.
-func withoutCommitOnTarget(row flow.GroupPartition, resumed Prediction) Prediction {
-	sourceOffset, target := row.SourceOffset().ValueOr(-1), row.TargetPartition().OrZero()
-	isCommitBlocked := sourceOffset >= 0 && row.Checkpoint().Known() && !residence.HasMoved(row)
-	if !isCommitBlocked || !target.End.Known() {
-		return resumed
+// hasOnlyIdleMembers reports whether a group's members on the target have no commit in the partition, and the group has not
+// moved. They only keep MirrorMaker 2 from committing its checkpoint, so auto.offset.reset decides in a failover.
+func hasOnlyIdleMembers(row flow.GroupPartition) bool {
+	isCommitBlocked := row.TargetCommit().Absent() && row.SourceOffset().ValueOr(-1) >= 0 && row.Checkpoint().Known()
+	if !isCommitBlocked || residence.HasMoved(row) {
+		return false
 	}
-	return failoverWithoutUsableOffset(row, offsetbounds.Of(row, sourceOffset), target, loss.Count{})
+	_, consumesOtherTopic := residence.UnprefixedTopicConsumed(row)
+	return !consumesOtherTopic
 }
 
 // failoverToWrongTopic returns the prediction for a group that consumes another topic on the target than the

@@ -29,3 +29,17 @@ func TestMembersWithoutACommitLeaveTheGroupWithoutAnOffset(t *testing.T) {
 		}
 	}
 }
+
+// Nothing says where such a group would start if the target's log is unknown.
+func TestMembersWithoutACommitDoNotResumeInAnUnreadPartition(t *testing.T) {
+	s := flows.NewSmall(t, mm2.V(3, 9, 1))
+	s.Group(1, func(g *snapshot.Group) {
+		g.State, g.Offsets = snapshot.KnownFact(kafka.StateStable), snapshot.KnownFact([]snapshot.CommittedOffset{})
+	})
+	s.Log(1, func(p *snapshot.Partition) { p.End = snapshot.UnknownFact[int64](snapshot.Undetermined("not read")) })
+	model := flow.NewModel(s.Snapshot)
+	selection.Apply(model)
+	if got := outcome.Predict(model.Flows[0].GroupPartitions[0]); got.Outcome != finding.OutcomeUnknown {
+		t.Errorf("got %s", got.Outcome)
+	}
+}

@@ -63,7 +63,7 @@ func computeFailover(row flow.GroupPartition) Prediction {
 		return failoverAfterExclusion(row, sourceOffset, unreplicated)
 	}
 	hasTestConsumers := row.Flow.Drills.On(row.Flow.Target, row.Group).IsUnderWay() // their progress is not the group's
-	if row.ActiveOnTarget() && !hasTestConsumers {
+	if row.ActiveOnTarget() && !hasTestConsumers && !hasOnlyIdleMembers(row) {
 		return failoverOfActiveGroup(row) // the group has already failed over and commits its own offsets
 	}
 	target := row.TargetPartition()
