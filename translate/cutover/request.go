@@ -42,11 +42,9 @@ type Request struct {
 	DiagnoseCommand func(flags ...string) string
 
 	// KeptStateFile is the path of the state file that watch or follow should keep current, or "" if none is configured.
-	// GivenStateFile is the one on the command line, which may be a copy. WatchCommand returns a command line of watch.
-	// Only the status uses them.
-	KeptStateFile  string
-	GivenStateFile string
-	WatchCommand   func(flags ...string) string
+	// WatchCommand returns a command line of watch. Only the status uses them.
+	KeptStateFile string
+	WatchCommand  func(flags ...string) string
 
 	Now   func() time.Time
 	Sleep func(context.Context, time.Duration) error

@@ -126,7 +126,7 @@ func (r *route) keptStateFile() (path, service string) {
 			return cmp.Or(r.KeptStateFile, s.StateFile), s.Command
 		}
 	}
-	return cmp.Or(r.KeptStateFile, r.GivenStateFile), ""
+	return cmp.Or(r.KeptStateFile, r.StatePath), ""
 }
 
 // lastConfirmed returns the time of a state file's oldest offset. It is zero if the file knows one of the groups, but

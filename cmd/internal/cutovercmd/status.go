@@ -61,7 +61,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 			return err
 		}
 		defer q.Session.Close()
-		q.KeptStateFile, q.GivenStateFile = o.ConfiguredStateFile(), o.StateIn
+		q.KeptStateFile = o.ConfiguredStateFile()
 		q.WatchCommand = func(flags ...string) string { return o.otherCommandLine("watch", flags) }
 	}
 	status, err := cutover.ReadStatus(ctx, q)
