@@ -30,7 +30,7 @@ type TopicSelection struct {
 }
 
 func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target Cluster) []TopicPair {
-	view := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{*cmp.Or(t.Flow, &snapshot.Flow{})}}).Flows[0]
+	view := t.flowModel()
 	names := search.NewTopicNameIndex(t.SourceTopics, t.TargetTopics, t.TopicMap)
 	var pairs []TopicPair
 	var unclear []string
@@ -71,7 +71,7 @@ func (t TopicSelection) ExcludedReplicas() (topics []string) {
 	if t.Flow == nil {
 		return nil
 	}
-	view := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{*t.Flow}}).Flows[0]
+	view := t.flowModel()
 	for _, topic := range t.SourceTopics {
 		isOfApplications := !view.IsKafkaOrMM2InternalTopic(topic) && !view.IsNeverReplicatedTopic(topic)
 		isExcluded := isOfApplications && view.SourceTopicFilterDecision(topic).Excluded && !t.selects(view, topic)
@@ -80,6 +80,11 @@ func (t TopicSelection) ExcludedReplicas() (topics []string) {
 		}
 	}
 	return topics
+}
+
+// flowModel returns the model of the flow, which is empty if none is known.
+func (t TopicSelection) flowModel() *flow.Flow {
+	return flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{*cmp.Or(t.Flow, &snapshot.Flow{})}}).Flows[0]
 }
 
 func (t TopicSelection) selects(view *flow.Flow, topic string) bool {
