@@ -65,7 +65,7 @@ var glossaryAliases = map[string]string{
 // aliases, and ignores case, punctuation and a plural "s".
 func GlossaryEntry(term string) string {
 	// A glossary entry must not hide the page of the same name, such as the steps of a failover.
-	if _, isPage := readGuide(strings.Join(strings.Fields(strings.ToLower(term)), "-")); isPage || term == "obstacles" {
+	if _, isPage := readGuide(guideName(term)); isPage || term == "obstacles" {
 		return ""
 	}
 	page, _ := Guide("glossary")

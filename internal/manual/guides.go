@@ -2,6 +2,7 @@ package manual
 
 import (
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -13,12 +14,15 @@ import (
 // Guide returns a page other than that of a code, and whether it exists. It takes the file name without its folder, such
 // as "ci" or "decision-tree" (or "decision tree").
 func Guide(name string) (string, bool) {
-	name = strings.Join(strings.Fields(strings.ToLower(name)), "-")
+	name = guideName(name)
 	if alias, ok := guideAliases[name]; ok {
 		return alias.text()
 	}
 	return readGuide(name)
 }
+
+// guideName converts words to the name of a page's file.
+func guideName(words string) string { return strings.Join(strings.Fields(strings.ToLower(words)), "-") }
 
 // guideAlias is a page, or with a heading one of its sections.
 type guideAlias struct{ page, heading string }
@@ -50,28 +54,36 @@ func (a guideAlias) text() (string, bool) {
 	return "# " + a.heading + "\n\n" + strings.ReplaceAll(section, "\n### ", "\n## ") + "\n", section != ""
 }
 
-// GuidePaths returns the path of each page below docs, except those of the codes. They are sorted by name.
-func GuidePaths() []string { return slices.Clone(embeddedGuides()) }
-
-var embeddedGuides = sync.OnceValue(func() (paths []string) {
+// guidePathsByName has the path below docs of each page, except those of the codes.
+var guidePathsByName = sync.OnceValue(func() map[string]string {
+	paths := map[string]string{}
 	for _, folder := range []string{".", "guides", "reference", "internals"} {
 		files, _ := fs.Glob(docs.Pages, path.Join(folder, "*.md")) // Glob fails only on a malformed pattern
-		paths = append(paths, files...)
+		for _, file := range files {
+			paths[nameOfFile(file)] = file
+		}
 	}
-	slices.SortFunc(paths, func(a, b string) int { return strings.Compare(path.Base(a), path.Base(b)) })
 	return paths
 })
 
+// GuidePaths returns the path of each page below docs, except those of the codes. They are sorted by name.
+func GuidePaths() []string {
+	byName := func(a, b string) int { return strings.Compare(path.Base(a), path.Base(b)) }
+	return slices.SortedFunc(maps.Values(guidePathsByName()), byName)
+}
+
 func guideNames() (names []string) {
 	for _, file := range GuidePaths() {
-		names = append(names, strings.TrimSuffix(path.Base(file), ".md"))
+		names = append(names, nameOfFile(file))
 	}
 	return names
 }
 
+func nameOfFile(file string) string { return strings.TrimSuffix(path.Base(file), ".md") }
+
 func readGuide(name string) (string, bool) {
-	if i := slices.Index(guideNames(), name); i >= 0 {
-		return read(GuidePaths()[i])
+	if file, exists := guidePathsByName()[name]; exists {
+		return read(file)
 	}
 	return "", false
 }
