@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // reservedPrefixes are prefixes of settings that must not be taken for a cluster alias.
@@ -248,5 +249,5 @@ func (s *setup) aliasesInFlowPrefixes() (aliases []string) {
 			aliases = append(aliases, source, target)
 		}
 	}
-	return slices.DeleteFunc(distinct(aliases), func(alias string) bool { return alias == "" })
+	return slices.DeleteFunc(sorted.ByFirstOccurrence(aliases), func(alias string) bool { return alias == "" })
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // findMissingClustersKey reports a missing or empty "clusters" key, which stops connect-mirror-maker from starting.
@@ -118,7 +119,7 @@ func (p missingClusters) describe() draft {
 	}
 	named := aliasesWithBootstrap(s.props)
 	if len(named) < 2 {
-		named = distinct(append(s.aliasesInFlowPrefixes(), named...))
+		named = sorted.ByFirstOccurrence(append(s.aliasesInFlowPrefixes(), named...))
 	}
 	aliases := strings.Join(named, ", ")
 	if !strings.Contains(aliases, ",") {

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // createdTopic is a kind of topic that MirrorMaker 2 creates.
@@ -184,7 +185,7 @@ func (s *setup) countAddresses(alias string) int64 {
 		return 0
 	}
 	addresses := slices.DeleteFunc(mm2.SplitList(strings.ToLower(list)), func(a string) bool { return a == "" })
-	return int64(len(distinct(addresses)))
+	return int64(len(sorted.ByFirstOccurrence(addresses)))
 }
 
 func (s *setup) highestFactorOn(alias string) (highest int64) {

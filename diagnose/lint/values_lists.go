@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // noEmptyElementKeys are the list settings that reject empty elements since 4.2.0 (KIP-1161). Verified on 4.1.1, 4.2.0
@@ -30,7 +31,7 @@ func (v value) checkList() problems {
 	case "metric.names.formats":
 		return v.checkEachAsEnum(elements)
 	case mm2.KeyTransforms, "predicates":
-		if len(distinct(elements)) < len(elements) {
+		if len(sorted.ByFirstOccurrence(elements)) < len(elements) {
 			return v.invalid(repeatedAlias, valueFacts{})
 		}
 	case "bootstrap.controllers":
@@ -62,24 +63,12 @@ func (v value) checkElements(elements []string) problems {
 		return v.invalid(emptyElement, facts)
 	}
 	// Clients only warn about a repeated element, but the validation of a connector fails.
-	if once := distinct(elements); len(once) < len(elements) && slices.Contains(patternKeys, v.name) {
+	if once := sorted.ByFirstOccurrence(elements); len(once) < len(elements) && slices.Contains(patternKeys, v.name) {
 		corrected := strings.Join(once, ",")
 		facts.correction = &corrected
 		return v.invalid(repeatedElement, facts)
 	}
 	return nil
-}
-
-// distinct returns the first occurrence of each element, in order.
-func distinct(elements []string) (once []string) {
-	seen := map[string]bool{}
-	for _, e := range elements {
-		if !seen[e] {
-			seen[e] = true
-			once = append(once, e)
-		}
-	}
-	return once
 }
 
 func (v value) checkEachAsEnum(elements []string) problems {

@@ -47,7 +47,7 @@ func (p *printer) chainView(c *finding.Chain) chainView {
 	}
 
 	link := func(name string, l finding.Link) linkView {
-		return linkView{l.State, name, formatOffset(p.Screen, l.Source), formatOffset(p.Screen, l.Target), p.prose(l.Note)}
+		return linkView{l.State, name, formatOffset(l.Source), formatOffset(l.Target), p.prose(l.Note)}
 	}
 	first, last := link("source commit", c.SourceCommit), link("target commit", c.TargetCommit)
 	first.OnTarget, last.OnSource = "", ""

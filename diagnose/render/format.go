@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"reflect"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -69,10 +70,6 @@ func formatValue(s term.Screen, x any) string {
 		return s.Sanitize(t.String())
 	}
 	switch {
-	case v.CanInt():
-		return s.FormatInt(v.Int())
-	case v.CanUint() && v.Uint() < 1<<63:
-		return s.FormatInt(int64(v.Uint()))
 	case v.Kind() == reflect.Pointer && v.IsNil():
 		return "none"
 	case v.Kind() == reflect.Pointer:
@@ -92,12 +89,13 @@ func formatValue(s term.Screen, x any) string {
 	return s.Sanitize(fmt.Sprint(x))
 }
 
-// formatOffset formats an offset for a table cell: "none" if it is known to be absent, "?" if it is unknown.
-func formatOffset(s term.Screen, f snapshot.Fact[int64]) string {
+// formatOffset formats an offset for a table cell: "none" if it is known to be absent, "?" if it is unknown. It has no
+// thousands separators, so that it can be pasted into a command.
+func formatOffset(f snapshot.Fact[int64]) string {
 	n, state := f.Get()
 	switch state {
 	case snapshot.Known:
-		return s.FormatInt(n)
+		return strconv.FormatInt(n, 10)
 	case snapshot.Absent:
 		return "none"
 	}

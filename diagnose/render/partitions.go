@@ -74,13 +74,13 @@ func (p *printer) printPartitionTable() error {
 		if several {
 			cells = append(cells, p.clean(x.Flow))
 		}
-		cells = append(cells, p.clean(x.Group), p.clean(x.Topic), strconv.Itoa(int(x.Partition)), formatOffset(p.Screen, x.Committed.Source),
-			formatOffset(p.Screen, checkpointOffset(x.Checkpoint)), formatOffset(p.Screen, x.Committed.Target))
+		cells = append(cells, p.clean(x.Group), p.clean(x.Topic), strconv.Itoa(int(x.Partition)), formatOffset(x.Committed.Source),
+			formatOffset(checkpointOffset(x.Checkpoint)), formatOffset(x.Committed.Target))
 		if p.opts.Verbose {
-			cells = append(cells, formatOffset(p.Screen, x.MM2Expected))
+			cells = append(cells, formatOffset(x.MM2Expected))
 		}
 		if reRead {
-			cells = append(cells, formatOffset(p.Screen, x.Duplicates))
+			cells = append(cells, formatOffset(x.Duplicates))
 		}
 		cells = append(cells, p.clean(statusLabel(x.Status)))
 		if notes {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -28,17 +29,21 @@ func describeSubjects(s term.Screen, first finding.Subject, list []finding.Subje
 			partitions = append(partitions, *x.Partition)
 		}
 	}
-	groups, topics = distinct(groups), distinct(topics)
+	groups, topics = givenNames(groups), givenNames(topics)
+	separator := ", " // a semicolon if a part is itself a list
 	for _, kind := range []struct {
 		noun string
 		list []string
-	}{{"group", groups}, {"topic", topics}, {"connector", distinct(connectors)}, {"cluster", distinct(clusters)}, {"", distinct(files)}} {
+	}{{"group", groups}, {"topic", topics}, {"connector", givenNames(connectors)}, {"cluster", givenNames(clusters)}, {"", givenNames(files)}} {
 		if len(kind.list) == 0 {
 			continue
 		}
 		noun := kind.noun
-		if noun != "" && len(kind.list) > 1 {
-			noun += "s"
+		if noun != "" {
+			noun = nounFor(noun, len(kind.list))
+		}
+		if len(kind.list) > 1 {
+			separator = "; "
 		}
 		parts = append(parts, strings.TrimSpace(noun+" "+joinFirst(s, kind.list, 3)))
 	}
@@ -46,7 +51,11 @@ func describeSubjects(s term.Screen, first finding.Subject, list []finding.Subje
 	switch {
 	case len(partitions) == 0:
 	case len(groups) <= 1 && len(topics) <= 1 && !cut:
-		parts = append(parts, nounFor("partition", len(partitions))+" "+formatRanges(partitions))
+		ranges := partitionRanges(partitions)
+		if len(ranges) > 1 {
+			separator = "; "
+		}
+		parts = append(parts, nounFor("partition", len(partitions))+" "+strings.Join(ranges, ", "))
 	default:
 		noun := "partition"
 		if len(groups) > 1 { // a partition is counted once for each group
@@ -58,10 +67,7 @@ func describeSubjects(s term.Screen, first finding.Subject, list []finding.Subje
 	if cut {
 		parts = append(parts, fmt.Sprintf("%s in all", finding.FormatCount(total)))
 	}
-	if hasList := slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(part, ", ") }); hasList {
-		return strings.Join(parts, "; ")
-	}
-	return strings.Join(parts, ", ")
+	return strings.Join(parts, separator)
 }
 
 // subjectLines lists what a finding affects, with one line per group and topic, for -v.
@@ -96,13 +102,9 @@ func fileLocation(s term.Screen, x finding.Subject) string {
 	return at + " (" + s.Sanitize(x.Key) + ")"
 }
 
-func distinct(names []string) []string {
-	seen := map[string]bool{"": true}
-	return slices.DeleteFunc(names, func(name string) bool {
-		was := seen[name]
-		seen[name] = true
-		return was
-	})
+// givenNames returns each name once, and leaves out the empty one.
+func givenNames(names []string) []string {
+	return slices.DeleteFunc(sorted.ByFirstOccurrence(names), func(name string) bool { return name == "" })
 }
 
 func appendUnique(list []string, x string) []string {
@@ -120,10 +122,9 @@ func nounFor(noun string, n int) string {
 	return noun + "s"
 }
 
-// formatRanges formats 0, 1, 2, 5 as "0-2, 5".
-func formatRanges(list []int32) string {
+// partitionRanges converts 0, 1, 2, 5 to "0-2" and "5".
+func partitionRanges(list []int32) (parts []string) {
 	list = slices.Compact(slices.Sorted(slices.Values(list)))
-	var parts []string
 	for i := 0; i < len(list); {
 		j := i
 		for j+1 < len(list) && list[j+1] == list[j]+1 {
@@ -136,5 +137,5 @@ func formatRanges(list []int32) string {
 		parts = append(parts, part)
 		i = j + 1
 	}
-	return strings.Join(parts, ", ")
+	return parts
 }

@@ -11,6 +11,18 @@ func Set(names []string) []string {
 	return slices.Compact(set)
 }
 
+// ByFirstOccurrence returns each name once, in the order in which they first occur.
+func ByFirstOccurrence(names []string) (once []string) {
+	isSeen := map[string]bool{}
+	for _, name := range names {
+		if !isSeen[name] {
+			isSeen[name] = true
+			once = append(once, name)
+		}
+	}
+	return once
+}
+
 // Contains reports whether a name is in a list, which must be sorted.
 func Contains(list []string, name string) bool {
 	_, found := slices.BinarySearch(list, name)

@@ -19,6 +19,12 @@ func TestSetTellsNilFromEmpty(t *testing.T) {
 	}
 }
 
+func TestByFirstOccurrence(t *testing.T) {
+	if got := ByFirstOccurrence(strings.Fields("b a b c a")); !slices.Equal(got, strings.Fields("b a c")) {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestContains(t *testing.T) {
 	for name, want := range map[string]bool{"a": true, "b": false, "c": true, "d": false} {
 		if Contains(strings.Fields("a c"), name) != want {

@@ -90,5 +90,5 @@ func (p *Printer) Message(head string, headWidth int, text string) {
 		return
 	}
 	p.HangingIndent(head, headWidth, parts[1])
-	p.Command(spaces(headWidth+2), headWidth+2, parts[2])
+	p.Command(Spaces(headWidth+2), headWidth+2, parts[2])
 }

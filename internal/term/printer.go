@@ -53,7 +53,7 @@ func (p *Printer) Headline(head string, headWidth int, text string) {
 func (p *Printer) Command(head string, headWidth int, command string) {
 	for _, line := range p.Screen.WrapCommand(command, headWidth) {
 		p.Line(head + line)
-		head = spaces(headWidth)
+		head = Spaces(headWidth)
 	}
 }
 

@@ -35,7 +35,7 @@ func (s Screen) RenderSymbol(sym Symbol) string {
 	if s.Unicode {
 		return s.ApplyStyle(m.style, m.unicode)
 	}
-	return s.ApplyStyle(m.style, m.ascii) + spaces(s.SymbolWidth()-len(m.ascii))
+	return s.ApplyStyle(m.style, m.ascii) + Spaces(s.SymbolWidth()-len(m.ascii))
 }
 
 func (s Screen) SymbolWidth() int {

@@ -67,7 +67,7 @@ func (t *Table) Render(w io.Writer, s Screen) error {
 		if line == "" {
 			continue
 		}
-		if _, err := fmt.Fprintf(w, "%s%s\n", spaces(t.Indent), line); err != nil {
+		if _, err := fmt.Fprintf(w, "%s%s\n", Spaces(t.Indent), line); err != nil {
 			return err
 		}
 	}

@@ -130,25 +130,6 @@ func TestSanitize(t *testing.T) {
 	}
 }
 
-func TestNumber(t *testing.T) {
-	for _, c := range []struct {
-		n              int64
-		unicode, ascii string
-	}{
-		{0, "0", "0"}, {9999, "9999", "9999"}, {-1, "-1", "-1"},
-		{10000, "10000", "10000"},
-		{1000120, "1000120", "1000120"},
-		{-123456, "-123456", "-123456"},
-	} {
-		if got := (Screen{Unicode: true}).FormatInt(c.n); got != c.unicode {
-			t.Errorf("%d: %q", c.n, got)
-		}
-		if got := (Screen{}).FormatInt(c.n); got != c.ascii {
-			t.Errorf("%d in ASCII: %q", c.n, got)
-		}
-	}
-}
-
 func TestWrap(t *testing.T) {
 	got := WrapText("one two three averyveryverylongword four", 10)
 	want := []string{"one two", "three", "averyveryverylongword", "four"}

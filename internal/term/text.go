@@ -3,7 +3,6 @@ package term
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -86,9 +85,6 @@ func WrapText(text string, width int) []string {
 	return append(lines, line)
 }
 
-// FormatInt formats n without thousands separators, so that offsets can be pasted into commands.
-func (s Screen) FormatInt(n int64) string { return strconv.FormatInt(n, 10) }
-
 // TruncateMiddle fits text into width columns by removing its middle, since topic names can differ at either end.
 func (s Screen) TruncateMiddle(text string, width int) string {
 	if DisplayWidth(text) <= width {
@@ -124,6 +120,7 @@ func TruncateToWidth(text string, columns int) string {
 	return widths.Truncate(text, columns, "")
 }
 
-func spaces(n int) string { return strings.Repeat(" ", max(n, 0)) }
+// Spaces returns n spaces, or none if n is negative.
+func Spaces(n int) string { return strings.Repeat(" ", max(n, 0)) }
 
-func PadRight(text string, width int) string { return text + spaces(width-DisplayWidth(text)) }
+func PadRight(text string, width int) string { return text + Spaces(width-DisplayWidth(text)) }

@@ -41,7 +41,7 @@ func convertMarkdown(screen term.Screen, markdown string, indent int) []textBloc
 		parser.WithParagraphTransformers(util.Prioritized(extension.NewTableParagraphTransformer(), 200)),
 		parser.WithASTTransformers(util.Prioritized(extension.NewTableASTTransformer(), 0)),
 	).Parse(text.NewReader(c.source))
-	c.addChildren(document, spaces(indent))
+	c.addChildren(document, term.Spaces(indent))
 	return c.blocks
 }
 
@@ -54,7 +54,7 @@ func (c *converter) add(lines ...string) {
 func (c *converter) addChildren(parent ast.Node, head string) {
 	for node := parent.FirstChild(); node != nil; node = node.NextSibling() {
 		c.addBlock(node, head)
-		head = spaces(len(head))
+		head = term.Spaces(len(head))
 	}
 }
 
@@ -71,7 +71,7 @@ func (c *converter) addBlock(node ast.Node, head string) {
 	case *ast.FencedCodeBlock, *ast.CodeBlock:
 		c.addCode(string(node.Lines().Value(c.source)), len(head)+2)
 	case *ast.List:
-		c.addList(node, spaces(len(head)))
+		c.addList(node, term.Spaces(len(head)))
 	case *ast.Blockquote:
 		c.addChildren(node, head+"  ")
 	case *tableast.Table:
@@ -104,7 +104,7 @@ func (c *converter) addCode(code string, indent int) {
 	}
 	var lines []string
 	for line := range strings.Lines(c.printable(code)) {
-		lines = append(lines, strings.TrimRight(spaces(indent)+line, " \n"))
+		lines = append(lines, strings.TrimRight(term.Spaces(indent)+line, " \n"))
 	}
 	c.add(lines...)
 }
@@ -140,9 +140,7 @@ func wrap(screen term.Screen, head, text string) (lines []string) {
 	}
 	for _, line := range term.WrapText(strings.Join(words, " "), width) {
 		lines = append(lines, strings.TrimRight(strings.ReplaceAll(head+line, noBreakSpace, " "), " "))
-		head = spaces(term.DisplayWidth(head))
+		head = term.Spaces(term.DisplayWidth(head))
 	}
 	return lines
 }
-
-func spaces(n int) string { return strings.Repeat(" ", n) }

@@ -53,7 +53,7 @@ func (c *converter) addColumns(rows [][]string, widths []int, indent int) {
 	var lines []string
 	last := len(widths) - 1
 	for n, cells := range rows {
-		head := spaces(indent)
+		head := term.Spaces(indent)
 		for i, cell := range cells[:last] {
 			head += term.PadRight(cell, widths[i]+columnGap)
 		}
@@ -68,7 +68,7 @@ func (c *converter) addColumns(rows [][]string, widths []int, indent int) {
 
 // addRowAsParagraph puts the first cell on a line of its own, and each other cell below it, behind its column's title.
 func (c *converter) addRowAsParagraph(titles, cells []string, indent int) {
-	lines := c.bold(wrap(c.screen, spaces(indent), cells[0]))
+	lines := c.bold(wrap(c.screen, term.Spaces(indent), cells[0]))
 	for i := 1; i < len(cells); i++ {
 		text := cells[i]
 		if text == "" {
@@ -77,7 +77,7 @@ func (c *converter) addRowAsParagraph(titles, cells []string, indent int) {
 		if titles[i] != "" {
 			text = titles[i] + ": " + text
 		}
-		wrapped := wrap(c.screen, spaces(indent+4), text)
+		wrapped := wrap(c.screen, term.Spaces(indent+4), text)
 		wrapped[0] = wrapped[0][2:] // further lines hang, so that each cell's start stands out
 		lines = append(lines, wrapped...)
 	}
