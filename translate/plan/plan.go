@@ -152,17 +152,31 @@ type Group struct {
 	IsActiveOnSource bool `json:"-"`
 }
 
+// GroupsActiveOnSource returns the groups that have members on the source, and whose offsets the plan sets or keeps.
 func (p *Plan) GroupsActiveOnSource() []string {
 	var out []string
 	for i := range p.Groups {
 		g := &p.Groups[i]
-		// A stored plan has only the remark.
-		isActive := g.IsActiveOnSource || slices.Contains(g.Remarks, StillActiveRemark(p.From.Alias))
-		if isActive && (g.Action == ActionCommit || g.Action == ActionAlreadyCorrect) {
+		if p.isActiveOnSource(g) && (g.Action == ActionCommit || g.Action == ActionAlreadyCorrect) {
 			out = append(out, g.Group)
 		}
 	}
 	return out
+}
+
+// CountActiveOnSource counts the groups that have members on the source, including the refused ones.
+func (p *Plan) CountActiveOnSource() (n int) {
+	for i := range p.Groups {
+		if p.isActiveOnSource(&p.Groups[i]) {
+			n++
+		}
+	}
+	return n
+}
+
+// isActiveOnSource also looks at the remarks, since a stored plan has only those.
+func (p *Plan) isActiveOnSource(g *Group) bool {
+	return g.IsActiveOnSource || slices.Contains(g.Remarks, StillActiveRemark(p.From.Alias))
 }
 
 func (p *Plan) Rows() iter.Seq2[*Group, *Row] {

@@ -88,6 +88,14 @@ func running(t *testing.T) *plan.Plan {
 var next = &NextCommands{Apply: "mm2doctor translate mm2.properties --apply", ReplanAndApply: "mm2doctor translate mm2.properties --apply", SaveBeforeStop: "mm2doctor translate mm2.properties --plan-out before.json",
 	SavePlan: "mm2doctor translate mm2.properties --plan-out plan.json", ApplySaved: "mm2doctor translate apply plan.json mm2.properties"}
 
+func TestRefusedGroupCountsAsActiveOnSource(t *testing.T) {
+	p := running(t)
+	p.Groups[0].IsActiveOnSource, p.Groups[0].Action = true, plan.ActionRefused
+	if got := summarize(p, nil).text; !strings.Contains(got, "2 of 2 groups still active on a") {
+		t.Error(got)
+	}
+}
+
 func TestText(t *testing.T) {
 	ascii, unicode := term.Screen{Width: 100}, term.Screen{Width: 100, Unicode: true}
 	for _, c := range []struct {

@@ -115,8 +115,8 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 				d.text = keptSentence(p)
 			}
 		}
-		d.text += fmt.Sprintf("%s; %s of %s still active on %s", labeledCounts{{s.Refused, "refused"}}, finding.FormatCount(len(running)),
-			finding.CountWithNoun(s.Groups, "group"), p.From.Alias)
+		d.text += fmt.Sprintf("%s; %s of %s still active on %s", labeledCounts{{s.Refused, "refused"}},
+			finding.FormatCount(p.CountActiveOnSource()), finding.CountWithNoun(s.Groups, "group"), p.From.Alias)
 		d.active = formatIDs(running)
 	case willBeOverwritten(p):
 		d.status, d.style = "PLAN", term.StyleError
