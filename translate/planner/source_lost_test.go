@@ -268,7 +268,8 @@ func TestRewindingOverrideReportsDuplicates(t *testing.T) {
 		return planner.TranslationResult{Target: &search.Bounds{LastStable: 900000, End: 900000}, RecordMatch: &search.Translation{Offset: 898400, Low: 898400, High: 898400, Verdict: search.Exact},
 			Impacts: []plan.OffsetImpact{{Offset: 899000, Skipped: 600, IsExact: true}, {Offset: 890000, Duplicates: 8400, IsExact: true}}}
 	})
-	if r := rowOf(t, p, "payments", 0); r.RefusalCode != 704 || !strings.Contains(r.Reason, "from offset 899000 to 890000. The group would then consume 9,000 records") {
+	const want = "from offset 899000 to 890000. The group would then consume 9,000 records"
+	if r := rowOf(t, p, "payments", 0); r.RefusalCode != 704 || !strings.Contains(r.Reason, want) {
 		t.Errorf("%+v", r)
 	}
 }
