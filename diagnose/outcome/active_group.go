@@ -62,11 +62,10 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 	return out
 }
 
-// hasOnlyIdleMembers reports whether a group's members on the target have no commit in the partition, and the group has not
-// moved. They only keep MirrorMaker 2 from committing its checkpoint, so auto.offset.reset decides in a failover.
+// hasOnlyIdleMembers reports whether a group has an offset on the source, but its members on the target have committed none.
+// They keep MirrorMaker 2 from committing a checkpoint, so auto.offset.reset decides in a failover.
 func hasOnlyIdleMembers(row flow.GroupPartition) bool {
-	isCommitBlocked := row.TargetCommit().Absent() && row.SourceOffset().ValueOr(-1) >= 0 && row.Checkpoint().Known()
-	if !isCommitBlocked || residence.HasMoved(row) {
+	if !row.TargetCommit().Absent() || row.SourceOffset().ValueOr(-1) < 0 {
 		return false
 	}
 	_, consumesOtherTopic := residence.UnprefixedTopicConsumed(row)

@@ -43,3 +43,21 @@ func TestMembersWithoutACommitDoNotResumeInAnUnreadPartition(t *testing.T) {
 		t.Errorf("got %s", got.Outcome)
 	}
 }
+
+func TestMembersWithoutACommitHaveNoOffsetWhateverTheCheckpoints(t *testing.T) {
+	for name, checkpoints := range map[string]snapshot.Fact[snapshot.CheckpointSummary]{
+		"none":   snapshot.KnownFact(snapshot.CheckpointSummary{}),
+		"unread": snapshot.UnknownFact[snapshot.CheckpointSummary](snapshot.Undetermined("not read")),
+	} {
+		s := flows.NewSmall(t, mm2.V(3, 9, 1))
+		s.Group(1, func(g *snapshot.Group) {
+			g.State, g.Offsets = snapshot.KnownFact(kafka.StateStable), snapshot.KnownFact([]snapshot.CommittedOffset{})
+		})
+		s.Flows[0].CheckpointSummary = checkpoints
+		model := flow.NewModel(s.Snapshot)
+		selection.Apply(model)
+		if got := outcome.Predict(model.Flows[0].GroupPartitions[0]); got.Outcome != finding.OutcomeNoOffset {
+			t.Errorf("%s: got %s", name, got.Outcome)
+		}
+	}
+}
