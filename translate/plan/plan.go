@@ -164,14 +164,14 @@ func (p *Plan) GroupsActiveOnSource() []string {
 	return out
 }
 
-// CountActiveOnSource counts the groups that have members on the source, including the refused ones.
-func (p *Plan) CountActiveOnSource() (n int) {
+// AllGroupsActiveOnSource returns the groups that have members on the source, including the refused ones.
+func (p *Plan) AllGroupsActiveOnSource() (ids []string) {
 	for i := range p.Groups {
-		if p.isActiveOnSource(&p.Groups[i]) {
-			n++
+		if g := &p.Groups[i]; p.isActiveOnSource(g) {
+			ids = append(ids, g.Group)
 		}
 	}
-	return n
+	return ids
 }
 
 // isActiveOnSource also looks at the remarks, since a stored plan has only those.

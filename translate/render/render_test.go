@@ -91,8 +91,9 @@ var next = &NextCommands{Apply: "mm2doctor translate mm2.properties --apply", Re
 func TestRefusedGroupCountsAsActiveOnSource(t *testing.T) {
 	p := running(t)
 	p.Groups[0].IsActiveOnSource, p.Groups[0].Action = true, plan.ActionRefused
-	if got := summarize(p, nil).text; !strings.Contains(got, "2 of 2 groups still active on a") {
-		t.Error(got)
+	got := summarize(p, nil)
+	if !strings.Contains(got.text, "2 of 2 groups still active on a") || got.active != formatIDs([]string{p.Groups[0].Group, p.Groups[1].Group}) {
+		t.Errorf("%s: %s", got.text, got.active)
 	}
 }
 

@@ -115,9 +115,10 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 				d.text = keptSentence(p)
 			}
 		}
+		active := p.AllGroupsActiveOnSource()
 		d.text += fmt.Sprintf("%s; %s of %s still active on %s", labeledCounts{{s.Refused, "refused"}},
-			finding.FormatCount(p.CountActiveOnSource()), finding.CountWithNoun(s.Groups, "group"), p.From.Alias)
-		d.active = formatIDs(running)
+			finding.FormatCount(len(active)), finding.CountWithNoun(s.Groups, "group"), p.From.Alias)
+		d.active = formatIDs(active)
 	case willBeOverwritten(p):
 		d.status, d.style = "PLAN", term.StyleError
 		d.text = fmt.Sprintf("%s to set on %s%s, but MirrorMaker 2 would undo that", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias, labeledCounts{{s.Refused, "refused"}})
