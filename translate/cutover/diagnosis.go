@@ -99,7 +99,7 @@ func (r *route) topicsInNoWave(report *finding.Report, used []string) (topics []
 		topics = append(topics, t.Topic)
 	}
 	for _, w := range r.waves {
-		if w != r.wave && !w.Moves[0].IsDrill() {
+		if w != r.wave && !w.KindAmong(r.waves, w.Moves[0]).IsDrill() {
 			taken, _ := history.TopicNames(w.Moves[0].Topics)
 			topics = without(topics, taken)
 		}

@@ -12,7 +12,7 @@ import (
 // replicationLagWait returns a Wait that lists the topics with unreplicated records. It lists none in a failover,
 // because a lost source replicates nothing more.
 func replicationLagWait(p *plan.Plan) Wait {
-	if isFailoverPlan(p) {
+	if isMadeWithoutSource(p) {
 		return Wait{Kind: WaitLag}
 	}
 	return lagWaitOf(p.LogEnds)

@@ -58,7 +58,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 		case f.Slug == slugs.RecordsMissing && p.Absent().Min > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.IsAcceptable = MissingRecords, true
 			o.Title = "Consumers would not get every record"
-		case f.Slug == slugs.SuspectRecords && !isFailoverPlan(p): // a failover cannot wait, and gets a note
+		case f.Slug == slugs.SuspectRecords && !isMadeWithoutSource(p): // a failover cannot wait, so it and its drill get a note
 			o.ID, o.IsAcceptable = SuspectRecords, true
 			o.Title = "Consumers may skip records of other producers"
 		case f.Code == codes.WrongCluster && p.To.ID == "": // only a warning in a plan, but the write would be refused

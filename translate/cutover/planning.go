@@ -170,5 +170,5 @@ func topicMoves(p *plan.Plan) []history.TopicMove {
 	return out
 }
 
-// isFailoverPlan reports whether a plan was made without its source.
-func isFailoverPlan(p *plan.Plan) bool { return p.From.Lost }
+// isMadeWithoutSource is true for the plan of a failover, and for that of a drill.
+func isMadeWithoutSource(p *plan.Plan) bool { return p.From.Lost }

@@ -69,7 +69,9 @@ type Readiness struct {
 }
 
 // IsFailover reports whether the check is that of a real failover. That of a drill is made without the source too.
-func (r *Readiness) IsFailover() bool { return r.From.Lost && !r.IsDrill }
+func (r *Readiness) IsFailover() bool {
+	return history.KindOfNewMove(r.From.Lost, r.IsDrill) == history.Failover
+}
 
 // BlockedGroups returns the groups that keep a failover from moving the others, sorted. It returns nil if there are no
 // others, or if an obstacle would remain without these groups.

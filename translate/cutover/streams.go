@@ -28,7 +28,7 @@ func streamsApplications(
 		switch {
 		case slices.ContainsFunc(changelogs, func(topic string) bool { return !arrives[topic] }):
 			application.Risk = history.RiskNoChangelog
-		case isFailoverPlan(p):
+		case isMadeWithoutSource(p):
 			application.Risk = history.RiskFailover
 		case cameByFailover(g.Group):
 			application.Risk = history.RiskAfterFailover

@@ -11,7 +11,7 @@ import (
 // the duplicates and skipped records that they cause, and their evidence levels and assumptions. A partition without an
 // accepted target offset counts only as Unchanged.
 func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
-	sum := &history.Offsets{IsFromLostSource: isFailoverPlan(p)}
+	sum := &history.Offsets{IsFromLostSource: isMadeWithoutSource(p)}
 	var assumptions proof.Assumptions
 	var unrecorded int64
 	for _, g := range groups {
@@ -54,7 +54,7 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 	}
 
 	sum.Assumptions, sum.SkipConditions = plan.FormatAssumptions(assumptions), plan.SkipConditions(assumptions)
-	if isFailoverPlan(p) && sum.Unchanged == 0 {
+	if isMadeWithoutSource(p) && sum.Unchanged == 0 {
 		sum.MaxUnrecordedDuplicates = &unrecorded
 	}
 	return sum
@@ -69,7 +69,7 @@ func totalOffsets(p *plan.Plan) *history.Offsets {
 		sum.SavedAt = c.SavedAt
 	}
 	for _, e := range p.LogEnds {
-		if isFailoverPlan(p) || !e.IsKnown {
+		if isMadeWithoutSource(p) || !e.IsKnown {
 			sum.Unreplicated = nil
 		}
 	}

@@ -18,12 +18,18 @@ func (k MoveKind) IsDrill() bool { return k == DrillStart || k == DrillEnd }
 // Kind returns the kind as which the move was made. The operator may call it a drill later, which only History.KindOf
 // knows, because that is recorded in another move.
 func (m *Move) Kind() MoveKind {
-	switch {
-	case m.Drill != nil && m.Drill.IsEnd:
+	if m.Drill != nil && m.Drill.IsEnd {
 		return DrillEnd
-	case m.Drill != nil:
+	}
+	return KindOfNewMove(m.WasMadeWithoutSource(), m.Drill != nil)
+}
+
+// KindOfNewMove returns the kind of a move that ends no drill. It need not have been made yet.
+func KindOfNewMove(isWithoutSource, isDrill bool) MoveKind {
+	switch {
+	case isDrill:
 		return DrillStart
-	case m.WasMadeWithoutSource():
+	case isWithoutSource:
 		return Failover
 	}
 	return Planned
@@ -32,6 +38,12 @@ func (m *Move) Kind() MoveKind {
 // KindOf returns the kind as which a move counts now. One that the operator has since called a drill counts as the start
 // of a drill, whatever it was made as: test consumers have run from its offsets.
 func (h *History) KindOf(e Entry) MoveKind { return h.calledDrills.kindOf(e) }
+
+// KindAmong is History.KindOf for one of the wave's moves, given the other waves between whichever clusters.
+func (w *Wave) KindAmong(others []*Wave, m *Move) MoveKind {
+	drills := append(calledDrillsIn(others), calledDrillsIn([]*Wave{w})...)
+	return drills.kindOf(Entry{Move: m, Wave: w, Number: slices.Index(w.Moves, m) + 1})
+}
 
 // calledDrills are the moves that the operator has called drills after they were made.
 type calledDrills []MoveID

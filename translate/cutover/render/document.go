@@ -20,7 +20,7 @@ func (r *Report) Document() *layout.Document {
 	d := &layout.Document{
 		Footer: r.Tool.Name + " " + r.Tool.Version + ". Times are those of the host that ran each step.",
 	}
-	d.Word, d.Style, d.Headline = verdictOf(r.Waves[0])
+	d.Word, d.Style, d.Headline = r.currentVerdictOf(r.Waves[0])
 	if len(r.Waves) > 1 {
 		r.summarize(d)
 	}
@@ -58,7 +58,7 @@ func (r *Report) summarize(d *layout.Document) {
 	table := layout.Section{Title: "Waves", Columns: []string{"wave", "result"}}
 	var parts []string
 	for _, w := range r.Waves {
-		word, style, text := verdictOf(w)
+		word, style, text := r.currentVerdictOf(w)
 		if slices.Index(worstLast, style) > slices.Index(worstLast, d.Style) {
 			d.Word, d.Style = word, style
 		}

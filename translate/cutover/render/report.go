@@ -40,6 +40,16 @@ func verdictOf(w *history.Wave) (word string, style term.Style, text string) {
 	return word, style, text
 }
 
+// currentVerdictOf is verdictOf, but leaves out the counts of a move that the operator has since called a drill.
+func (r *Report) currentVerdictOf(w *history.Wave) (word string, style term.Style, text string) {
+	m := w.LastMove()
+	if wasCalledDrill := w.KindAmong(r.AllWaves, m) != m.Kind(); !wasCalledDrill {
+		return verdictOf(w)
+	}
+	word, style, text = headlineOf(w)
+	return word, style, text + "; that was later declared a drill"
+}
+
 // hasResult reports whether a move has taken production to another cluster, so that its counts apply.
 func hasResult(m *history.Move) bool {
 	awaitsProducers := m.IsProducersOnly() && !m.IsFinished()
@@ -116,7 +126,7 @@ func (r *Report) WriteSummary(w io.Writer, o Options) error {
 	o.LeftBehind = r.LeftBehind
 	for _, wave := range r.Waves {
 		out.Blank()
-		out.Headline(verdictOf(wave))
+		out.Headline(r.currentVerdictOf(wave))
 		for _, f := range slices.Concat(outcomeFields(wave.LastMove(), o), r.nextFields(wave)) {
 			out.Field(f)
 		}
@@ -137,7 +147,7 @@ func (r *Report) totalField() layout.Field {
 	for _, w := range r.Waves {
 		for _, m := range w.Moves {
 			hasWarnings = hasWarnings || m.HasTrouble()
-			if m.IsWritten() && !m.IsDrill() && mayLeaveRecords(m.Offsets) {
+			if m.IsWritten() && !w.KindAmong(r.AllWaves, m).IsDrill() && mayLeaveRecords(m.Offsets) {
 				hasLoss = true
 			}
 		}

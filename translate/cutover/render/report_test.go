@@ -152,3 +152,20 @@ func TestDuplicatesOfAFailoverHaveALimit(t *testing.T) {
 		}
 	}
 }
+
+func TestMoveThatWasCalledADrillHasNoCounts(t *testing.T) {
+	waves, err := history.Store{Dir: "../../../fixtures/recorded/formats/1"}.Waves()
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := waves[0]
+	later := *first.LastMove()
+	later.EarlierDrills = []history.MoveID{{Wave: first.Name, Number: len(first.Moves)}}
+	r := &Report{Waves: waves[:1], AllWaves: []*history.Wave{first, {Name: "later", Moves: []*history.Move{&later}}}}
+	if _, _, text := r.currentVerdictOf(first); !strings.HasSuffix(text, "; that was later declared a drill") || strings.Contains(text, "duplicates") {
+		t.Error(text)
+	}
+	if _, _, text := r.currentVerdictOf(r.AllWaves[1]); !strings.Contains(text, "duplicates: 0") {
+		t.Errorf("the later wave: %s", text)
+	}
+}
