@@ -27,7 +27,8 @@ import (
 func TestCompareScripts(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/compare",
+		Dir:       "testdata/compare",
+		Condition: scriptCondition,
 		Setup: func(e *testscript.Env) error {
 			settings := "clusters = a, b\na->b.enabled = true\ntopics.exclude = private\n"
 			for _, name := range []string{"A", "B"} {

@@ -33,8 +33,9 @@ import (
 func TestCutover(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir:   "testdata/cutover",
-		Setup: setUpScript(t),
+		Dir:       "testdata/cutover",
+		Condition: scriptCondition,
+		Setup:     setUpScript(t),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "proxy": startProxy, "object": object, "wrote": wrote, "unseen": unseen, "commit": commit,
 			"committed": committed, "printed": printed, "consumer": consumer, "stalls": stalls, "disturbed": disturbed,

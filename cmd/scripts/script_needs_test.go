@@ -1,18 +1,30 @@
 package scripts
 
 import (
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 )
 
 var (
-	needsUnix  = regexp.MustCompile(`^(! )?(exec|printed|interrupts?) `)
+	needsShell = regexp.MustCompile(`^(\[\w+\] )?(! )?(exec|printed) `)
+	needsUnix  = regexp.MustCompile(`^(! )?interrupts? `)
 	needsLinux = regexp.MustCompile(`^(\[unix\] )?answer |^[^\[#].*/dev/full`)
 )
+
+// scriptCondition adds [shell] to testscript's conditions. It implies [unix].
+func scriptCondition(name string) (bool, error) {
+	if name != "shell" {
+		return false, fmt.Errorf("unknown condition %q", name)
+	}
+	return host.Shell() == nil, nil
+}
 
 // A script that forgets a condition passes on Linux, where most changes are tested.
 func TestScriptsSkipWhatASystemLacks(t *testing.T) {
@@ -26,11 +38,15 @@ func TestScriptsSkipWhatASystemLacks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		isUnix, isLinux := false, false
+		var hasShell, isUnix, isLinux bool
 		for line := range strings.Lines(string(archive.Comment)) {
 			isLinux = isLinux || strings.HasPrefix(line, "[!linux] skip ")
-			isUnix = isUnix || isLinux || strings.HasPrefix(line, "[!unix] skip ")
-			if needsUnix.MatchString(line) && !isUnix && !strings.Contains(line, "exec mm2doctor ") {
+			hasShell = hasShell || strings.HasPrefix(line, "[!shell] skip ")
+			isUnix = isUnix || isLinux || hasShell || strings.HasPrefix(line, "[!unix] skip ")
+			if needsShell.MatchString(line) && !hasShell && !strings.Contains(line, "exec mm2doctor ") {
+				t.Errorf("%s: add [!shell] skip with a reason before: %s", path, line)
+			}
+			if needsUnix.MatchString(line) && !isUnix {
 				t.Errorf("%s: add [unix], or [!unix] skip with a reason, before: %s", path, line)
 			}
 			if needsLinux.MatchString(line) && !isLinux {

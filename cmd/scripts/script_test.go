@@ -43,8 +43,9 @@ import (
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir:   "testdata",
-		Setup: setUpScript(t),
+		Dir:       "testdata",
+		Condition: scriptCondition,
+		Setup:     setUpScript(t),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "stop": stop, "broker": broker, "proxy": startProxy, "interrupt": interrupted, "object": object, "plain": plain, "same": same, "found": found,
 			"wrote": wrote, "unseen": unseen, "commit": commit, "committed": committed, "printed": printed, "answer": answer, "interrupts": interrupts, "amend": amend, "fits": fits,

@@ -27,7 +27,8 @@ import (
 func TestCopiers(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/copiers",
+		Dir:       "testdata/copiers",
+		Condition: scriptCondition,
 		Setup: func(e *testscript.Env) error {
 			p := &demo.ClusterPair{}
 			for name, addrs := range map[string]*[]string{"A": &p.SourceAddrs, "B": &p.TargetAddrs} {

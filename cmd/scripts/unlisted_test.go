@@ -17,8 +17,9 @@ import (
 func TestUnlistedGroups(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir:   "testdata/unlisted",
-		Setup: setUpScript(t),
+		Dir:       "testdata/unlisted",
+		Condition: scriptCondition,
+		Setup:     setUpScript(t),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "object": object, "found": found, "commit": commit, "committed": committed, "unlisting": unlisting,
 		},

@@ -9,7 +9,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 )
 
@@ -45,9 +45,7 @@ func mustOpen(t *testing.T, o Config) *Session {
 
 // fakeKubectl installs a kubectl that prints the answer set for its second argument, or fails with it if it begins with "Error".
 func fakeKubectl(t *testing.T) (answer func(kind, text string)) {
-	if runtime.GOOS == "windows" {
-		t.Skip("needs a shell")
-	}
+	host.Need(t, host.Shell())
 	dir := t.TempDir()
 	const script = "#!/bin/sh\nf=\"${0%/*}/$2\"\nif grep -q ^Error \"$f\"; then cat \"$f\" >&2; exit 1; fi\ncat \"$f\"\n"
 	must(t, os.WriteFile(filepath.Join(dir, "kubectl"), []byte(script), 0o700))

@@ -4,18 +4,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 func TestReturnResourceIsFoundAndWatched(t *testing.T) {
-	if runtime.GOOS == "windows" {
-		t.Skip("needs a shell")
-	}
+	host.Need(t, host.Shell())
 	dir := t.TempDir()
 	write := func(name, text string) { must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700)) }
 	write("kubectl", "#!/bin/sh\ncd \"$(dirname \"$0\")\"\nif grep ^Error \"$3\" >&2; then exit 1; fi\ncat \"$3\"\n")
