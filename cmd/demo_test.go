@@ -15,6 +15,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/screens"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -156,7 +157,7 @@ func TestDemoKeep(t *testing.T) {
 	commands := map[string]string{} // by subcommand
 	for r := bufio.NewScanner(out); commands["explain"] == "" && r.Scan(); {
 		line, is := strings.CutPrefix(r.Text(), "  ")
-		if words := strings.Fields(line); is && words[0] == "cd" {
+		if words := screens.Words(line); is && words[0] == "cd" {
 			folder = words[1]
 		} else if is {
 			commands[words[1]] = line

@@ -20,8 +20,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/meter"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/screens"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -111,8 +113,8 @@ func TestCommandsReadInternalTopicsOnce(t *testing.T) {
 		t.Run(command, func(t *testing.T) {
 			t.Parallel()
 			a, b, properties := startPaddedPair(t)
-			line := strings.NewReplacer("FILE", properties, "DIR", t.TempDir()).Replace(command + " --mm2-version 3.9.1")
-			if exitCode, out, errs := run(strings.Fields(line)...); exitCode != 0 {
+			paths := strings.NewReplacer("FILE", shell.Quote(properties), "DIR", shell.Quote(t.TempDir()))
+			if exitCode, out, errs := run(screens.Words(paths.Replace(command + " --mm2-version 3.9.1"))...); exitCode != 0 {
 				t.Errorf("exit code %d\n%s%s", exitCode, out, errs)
 			}
 			expectOnePass(t, a, b)

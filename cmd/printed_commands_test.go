@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,7 +22,8 @@ import (
 // capturedFlow runs capture in the directory of the inputs, and returns the first flow of its snapshot.
 func capturedFlow(t *testing.T, in markedInputs, args, stdin string) *flow.Flow {
 	file := filepath.Join(t.TempDir(), "snapshot.json")
-	c := in.command(t, in.dir, "capture "+file+" "+args)
+	c := in.command(t, in.dir, "capture FILE "+args)
+	c.Args[slices.Index(c.Args, "FILE")] = file // its path may contain a space
 	c.Stdin = strings.NewReader(stdin)
 	screen, _ := c.CombinedOutput()
 	var s snapshot.Snapshot
