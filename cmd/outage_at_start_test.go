@@ -26,7 +26,7 @@ func TestFollowStartsDuringAnOutage(t *testing.T) {
 	before, err := os.ReadFile(e.state)
 	e.check(err)
 	restore := e.cutOff("a")
-	e.expect(3, "cluster a", "follow", "--dry-run", "--once", "--timeout", "100ms")
+	e.expect(3, "cluster a", "follow", "--dry-run", "--once", "--timeout", patience)
 
 	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms")
 	e.await(log, "BROKEN: not following.*--flow a:b")

@@ -18,6 +18,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
 // pki is a CA with a certificate and key for both server and client use, as PEM.
@@ -245,7 +247,7 @@ func TestHandshake(t *testing.T) {
 			continue
 		}
 		a, b := net.Pipe()
-		deadline := time.Now().Add(5 * time.Second)
+		deadline := time.Now().Add(pace.Patience)
 		a.SetDeadline(deadline)
 		b.SetDeadline(deadline)
 		go func() {

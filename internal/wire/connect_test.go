@@ -48,21 +48,24 @@ func certUntil(t *testing.T, name string, end time.Time) (tls.Certificate, *x509
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}, pool
 }
 
+// withoutSASL returns the address of a cluster that answers a SASL handshake with ILLEGAL_SASL_STATE, as real brokers do.
+// kfake would accept it on any listener.
+func withoutSASL(k *kfake.Cluster) string {
+	k.ControlKey(17, func(r kmsg.Request) (kmsg.Response, error, bool) {
+		k.KeepControl()
+		resp := r.ResponseKind().(*kmsg.SASLHandshakeResponse)
+		resp.ErrorCode = 34
+		return resp, nil, true
+	})
+	return k.ListenAddrs()[0]
+}
+
 func TestConnectErrors(t *testing.T) {
 	t.Parallel()
 	cert, pool := certFor(t, "broker")
 	_, otherPool := certFor(t, "other")
-	noSASL := func(k *kfake.Cluster) string { // kfake accepts a SASL handshake on any listener; real brokers return ILLEGAL_SASL_STATE
-		k.ControlKey(17, func(r kmsg.Request) (kmsg.Response, error, bool) {
-			k.KeepControl()
-			resp := r.ResponseKind().(*kmsg.SASLHandshakeResponse)
-			resp.ErrorCode = 34
-			return resp, nil, true
-		})
-		return k.ListenAddrs()[0]
-	}
-	plainBroker := noSASL(fake(t))
-	tlsBroker := noSASL(fake(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{cert}})))
+	plainBroker := withoutSASL(fake(t))
+	tlsBroker := withoutSASL(fake(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{cert}})))
 	mtlsBroker := fake(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{cert}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: pool})).ListenAddrs()[0]
 	saslBroker := fake(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "admin", "s3cret")).ListenAddrs()[0]
 	web := httptest.NewServer(http.NotFoundHandler())
@@ -98,7 +101,6 @@ func TestConnectErrors(t *testing.T) {
 		{"HTTP", strings.TrimPrefix(web.URL, "http://"), nil, ConnectUnreachable, "this port serves HTTP", "HTTP, not Kafka"},
 		{"silent", silent.Addr().String(), nil, ConnectUnreachable, "the port accepts connections but does not respond", "a port that accepts connections but does not respond"},
 		{"plaintext to TLS", tlsBroker, nil, ConnectAuthFailed, "set security.protocol=SSL", "certificate of CN=broker"},
-		{"TLS to plaintext", plainBroker, func(c *Config) { c.TLS = &tls.Config{RootCAs: pool} }, ConnectAuthFailed, "set security.protocol=PLAINTEXT (the configuration has SSL)", "Kafka without SASL; no TLS"},
 		{"unknown CA", tlsBroker, func(c *Config) { c.TLS = &tls.Config{RootCAs: otherPool} }, ConnectAuthFailed, "ssl.truststore.location", "certificate of CN=broker"},
 		{"wrong name", tlsBroker, func(c *Config) { c.TLS = &tls.Config{RootCAs: pool, ServerName: "kafka.example.com"} }, ConnectAuthFailed, "ssl.endpoint.identification.algorithm", ""},
 		{"client certificate missing", mtlsBroker, func(c *Config) { c.TLS = &tls.Config{RootCAs: pool} }, ConnectAuthFailed, "ssl.keystore.location", "client certificate requested"},
@@ -109,13 +111,9 @@ func TestConnectErrors(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			c := open(t, []string{tt.addr}, func(cfg *Config) {
-				switch tt.name {
-				case "silent": // waits for the full timeout
+				cfg.Timeout = liveTimeout
+				if tt.name == "silent" { // waits for the full timeout
 					cfg.Timeout = 600 * time.Millisecond
-				case "TLS to plaintext": // so does the handshake, but the probe after it must get its answer
-					cfg.Timeout = probeTimeout
-				default:
-					cfg.Timeout = liveTimeout
 				}
 				if tt.mod != nil {
 					tt.mod(cfg)
@@ -137,6 +135,25 @@ func TestConnectErrors(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The handshake runs into the timeout, and the probe after it has only a second.
+func TestConnectWithTLSToPlaintext(t *testing.T) {
+	fakekafka.Bubble(t, func(t *testing.T) {
+		addr := withoutSASL(fake(t))
+		err := open(t, []string{addr}, func(cfg *Config) { cfg.TLS = &tls.Config{} }).Connect(ctx(t))
+		var ce *InitialConnectionError
+		switch {
+		case !errors.As(err, &ce):
+			t.Errorf("%v", err)
+		case ce.Code != ConnectAuthFailed || !strings.Contains(ce.Fix, "set security.protocol=PLAINTEXT (the configuration has SSL)"):
+			t.Errorf("code %d, next %q", ce.Code, ce.Fix)
+		case !strings.Contains(ce.ProbeResult, "Kafka without SASL; no TLS"):
+			t.Errorf("listener %q", ce.ProbeResult)
+		case !strings.Contains(ce.Error(), "cluster a") || !strings.Contains(ce.Error(), addr):
+			t.Errorf("text %q", ce.Error())
+		}
+	})
 }
 
 func TestConnectUsesFirstReachableAddress(t *testing.T) {

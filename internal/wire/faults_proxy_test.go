@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/simulation/network/fault"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
@@ -16,33 +17,57 @@ import (
 // TestCorruptResponsesGiveErrorOrCorrectValue: errors must have all three parts, and no call may exceed its timeout by much.
 func TestCorruptResponsesGiveErrorOrCorrectValue(t *testing.T) {
 	t.Parallel()
-	k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
-	produce(t, k, "orders", 20)
-	commit(t, k, "billing", "orders", 7)
-	broker := k.ListenAddrs()[0]
 	for _, kind := range fault.Kinds {
 		if kind.Name == "very-slow" || kind.Name == "slow" || kind.Name == "drip" {
 			continue // these faults only delay responses
 		}
 		t.Run(kind.Name, func(t *testing.T) {
 			t.Parallel()
-			for at := 1; at < 10; at += pace.Size(3, 1+at/3) {
-				p, err := fault.Start(broker, kind, at, int64(at))
-				if err != nil {
-					t.Fatal(err)
+			fakekafka.Bubble(t, func(t *testing.T) {
+				// One timeout, the probes after it, and the retry window for a dead broker.
+				if took := slowestFaultyRead(t, kind, 400*time.Millisecond); took > 4*time.Second {
+					t.Errorf("the reads took %v", took)
 				}
-				defer p.Close()
-				c := withShortRetries(open(t, []string{broker}, func(cfg *Config) {
-					cfg.Timeout, cfg.AddressMap = 400*time.Millisecond, map[string]string{broker: p.Addr()}
-				}))
-				took := fault.Stopwatch()
-				checkReads(t, c)
-				if d := took(); d > 4*time.Second { // one timeout, the probes after it, and the retry window for a dead broker
-					t.Errorf("answer %d struck: %v", at, d)
-				}
-			}
+			})
 		})
 	}
+}
+
+// TestResetConnectionsGiveErrorOrCorrectValue uses real sockets, whose errors depend on the system.
+func TestResetConnectionsGiveErrorOrCorrectValue(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"blip", "flaky", "cut", "gone", "closed"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			kind, exists := fault.Find(name)
+			if !exists {
+				t.Fatal("no such fault")
+			}
+			slowestFaultyRead(t, kind, liveTimeout)
+		})
+	}
+}
+
+// slowestFaultyRead runs checkReads several times, with the fault at a later response each time. It returns the longest time.
+func slowestFaultyRead(t *testing.T, kind fault.Kind, timeout time.Duration) (slowest time.Duration) {
+	k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
+	produce(t, k, "orders", 20)
+	commit(t, k, "billing", "orders", 7)
+	broker := k.ListenAddrs()[0]
+	for at := 1; at < 10; at += pace.Size(3, 1+at/3) {
+		p, err := fault.StartOn(fakekafka.NetworkOf(t), broker, kind, at, int64(at))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer p.Close()
+		c := withShortRetries(open(t, []string{broker}, func(cfg *Config) {
+			cfg.Timeout, cfg.AddressMap = timeout, map[string]string{broker: p.Addr()}
+		}))
+		start := time.Now()
+		checkReads(t, c)
+		slowest = max(slowest, time.Since(start))
+	}
+	return slowest
 }
 
 func checkReads(t *testing.T, c *Client) {

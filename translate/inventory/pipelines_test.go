@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -13,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -53,7 +53,7 @@ func TestPipelinesFromEvidence(t *testing.T) {
 func newPipelineCluster(t *testing.T, options ...kfake.Opt) (*kfake.Cluster, *Reader) {
 	options = append(options, kfake.SeedTopics(1, consumerOffsetsTopic), kfake.SeedTopics(200, "enriched", "orders"))
 	k := fakekafka.Start(t, options...)
-	client, err := wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: 5 * time.Second, Alias: "a"})
+	client, err := wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: pace.Patience, Alias: "a"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,9 +15,11 @@ import (
 
 // Diagnose two embedded clusters, then plan a failover of some groups.
 func Example() {
-	ctx := context.Background()
+	ctx, cancel := context.WithCancel(context.Background())
 	pair := must(demo.StartScenario(ctx, "group-active-on-target", false))
 	defer pair.Close()
+	defer cancel()
+	go pair.EmitHeartbeats(ctx) // as MirrorMaker 2 would
 	s := must(session.Open(ctx, session.Config{Options: input.Options{Files: []string{pair.PropertiesPath}}, Timeout: time.Minute}))
 	defer s.Close()
 
