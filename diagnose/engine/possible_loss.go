@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // namePossibleLoss adds to the summary the records that a failover may lose, although nothing is known to be at fault.
@@ -68,7 +69,7 @@ func describeUncommitted(groups []finding.GroupOutcome) string {
 		return ""
 	}
 	list := func(names []string) string {
-		return flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(names))), 3)
+		return flow.JoinTruncated(sorted.Set(names), 3)
 	}
 	return fmt.Sprintf("there is no commit of %s in %s, so a failover may skip %s there", list(ids), list(partitions), records.WithNoun("record"))
 }

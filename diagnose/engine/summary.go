@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 func summarizeOutcomes(r *finding.Report, budget int64) {
@@ -124,11 +125,11 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	for _, g := range r.Groups {
 		isChecked[g.Group] = true
 	}
-	s.ExcludedTopics = slices.Compact(slices.Sorted(slices.Values(topics)))
+	s.ExcludedTopics = sorted.Set(topics)
 	names := slices.DeleteFunc(slices.Clone(s.ExcludedTopics), func(topic string) bool {
 		return slices.Contains(r.Groups[0].ExcludedTopics, topic) && r.Groups[0].Outcome == finding.OutcomeExcluded // the example names it
 	})
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(groups))) {
+	for _, id := range sorted.Set(groups) {
 		if !isChecked[id] {
 			names = append(names, "group "+id)
 		}
@@ -151,7 +152,7 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 		unprotected = append(unprotected, residence.GroupsWithoutStandby(f)...)
 	}
 	list := func(ids []string) string {
-		return flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(ids))), 3)
+		return flow.JoinTruncated(sorted.Set(ids), 3)
 	}
 	limits := ""
 	if slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.NeedsCutover }) {

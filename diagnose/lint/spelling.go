@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var (
@@ -28,15 +29,15 @@ var (
 		return out
 	})
 	connectorNames = sync.OnceValue(func() []string {
-		return sortedUnique(slices.Concat(mm2Names(),
+		return sorted.Set(slices.Concat(mm2Names(),
 			kafkaNames(conf.ForConnector)))
 	})
-	clientNames = sync.OnceValue(func() []string { return sortedUnique(kafkaNames(conf.ForProducer | conf.ForConsumer | conf.ForAdmin)) })
+	clientNames = sync.OnceValue(func() []string { return sorted.Set(kafkaNames(conf.ForProducer | conf.ForConsumer | conf.ForAdmin)) })
 	workerNames = sync.OnceValue(func() []string {
-		return sortedUnique(kafkaNames(conf.ForWorker | conf.ForAdmin))
+		return sorted.Set(kafkaNames(conf.ForWorker | conf.ForAdmin))
 	})
 	unprefixedNames = sync.OnceValue(func() []string {
-		return sortedUnique(slices.Concat([]string{"clusters"}, connectorNames(),
+		return sorted.Set(slices.Concat([]string{"clusters"}, connectorNames(),
 			workerNames()))
 	})
 )
@@ -49,12 +50,6 @@ func kafkaNames(of conf.KafkaComponentSet) []string {
 		}
 	}
 	return out
-}
-
-func sortedUnique(names []string) []string {
-	out := slices.Clone(names)
-	slices.Sort(out)
-	return slices.Compact(out)
 }
 
 // suggestName returns the entry of names of which name is probably a misspelling or a variant, or "" if there is none.

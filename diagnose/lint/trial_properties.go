@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // keyScope is what a key of mm2.properties applies to: a flow, a cluster, or, if it is zero, everything.
@@ -102,7 +103,7 @@ func (x *propertiesIndex) excerptFor(changes []change) *excerpt {
 func (x *propertiesIndex) entriesOf(scope keyScope) []confdoc.PropertyEntry {
 	partners := []string{scope.target}
 	if scope.target == "" {
-		partners = slices.Compact(slices.Sorted(slices.Values(x.partners[scope.cluster])))
+		partners = sorted.Set(x.partners[scope.cluster])
 	}
 	entries := slices.Concat(x.entries[keyScope{}], x.entries[keyScope{cluster: scope.cluster}])
 	for _, partner := range partners {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // ReplicateFromStartFix returns a fix that replicates partitions again from the beginning, by deleting the source connector's stored
@@ -38,7 +39,7 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 	}
 	if len(kept) > 0 {
 		fix.Text += fmt.Sprintf(" The offsets of %s on %s are not changed and may skip records: stop those consumers first, and set their offsets afterwards.",
-			flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(kept))), 3), f.Target)
+			flow.JoinTruncated(sorted.Set(kept), 3), f.Target)
 	}
 	stopped, steps := []string{flow.SourceConnectorClass}, []Step{deleteSourceOffsetsStep{partitions: partitions, withOffsetSyncs: mapped}}
 	if mapped {
@@ -53,7 +54,7 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 
 // SourcePartitionsWhere returns those partitions of the source topics that satisfy the predicate, even if no group consumes them.
 func SourcePartitionsWhere(f *flow.Flow, topics []string, holds func(flow.GroupPartition) bool) (out []flow.GroupPartition) {
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(topics))) {
+	for _, name := range sorted.Set(topics) {
 		topic := f.Src.Topic(name)
 		if topic == nil {
 			continue

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/resources"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -44,8 +45,7 @@ func resourcesUsedOn(alias string, flows []snapshot.Flow, topics []string) usedR
 }
 
 func distinctNames(names []string) []string {
-	slices.Sort(names)
-	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
+	return slices.DeleteFunc(sorted.Set(names), func(name string) bool { return name == "" })
 }
 
 // readPermissions records what mm2doctor may do with the resources, without trying it. What a failed request leaves

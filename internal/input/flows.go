@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // ParseFlowFlag parses a --flow value, a:b or a->b, and returns a->b. A shell turns an unquoted a->b into "a-", which gets its own error
@@ -108,7 +109,7 @@ func exampleFlowName(s *conf.Deployment) string {
 }
 
 func NewUnknownFlowError(name, where string, all []string) error {
-	all = slices.Compact(slices.Sorted(slices.Values(all)))
+	all = sorted.Set(all)
 	if near := finding.SimilarNames(all, name); len(near) > 0 {
 		others := slices.DeleteFunc(all, func(f string) bool { return slices.Contains(near, f) })
 		all = append(near, others...)

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // The parts of a page that the search index weights separately.
@@ -94,7 +96,7 @@ func (x *Index) add(name string, weight float64, texts [fieldCount][]string) {
 func (x *Index) Search(query string) []string {
 	terms, words := x.analyzer.analyze(query)
 	words = slices.DeleteFunc(words, func(word string) bool { return word == negation || strings.Trim(word, "0123456789.") == "" })
-	words = slices.Compact(slices.Sorted(slices.Values(words)))
+	words = sorted.Set(words)
 	if !x.hasAnswer(words) {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 type Broker struct {
@@ -81,7 +82,7 @@ func (c *Client) metadataFrom(ctx context.Context, n node, topics []string) (*Me
 	req := kmsg.NewPtrMetadataRequest()
 	req.AllowAutoTopicCreation = false
 	req.Version = versionRangeOf(3).lo
-	asked := slices.Compact(slices.Sorted(slices.Values(topics)))
+	asked := sorted.Set(topics)
 	if topics != nil {
 		req.Topics = []kmsg.MetadataRequestTopic{}
 	}

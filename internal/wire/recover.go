@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // RecoverFromBrokerFailures lets a long-running process recover from broker failures. It switches away from a failing bootstrap address, and
@@ -21,7 +23,7 @@ func (c *Client) dropFailedBrokers(since time.Time) (hasNewFailure bool) {
 	defer c.mu.Unlock()
 	brokers := slices.Collect(maps.Values(c.brokers))
 	if !c.health[c.activeAddr].failingSince.IsZero() {
-		all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(brokers, c.cfg.Bootstrap))))
+		all := sorted.Set(slices.Concat(brokers, c.cfg.Bootstrap))
 		c.activeAddr = all[(slices.Index(all, c.activeAddr)+1)%len(all)]
 	}
 	for addr, h := range c.health {

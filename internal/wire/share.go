@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // ShareOffset is a share group's start offset in one partition, or -1 if the group has not started there. Later records may already be
@@ -39,7 +40,7 @@ type ShareOffsetsResult struct {
 func (c *Client) DescribeShareOffsets(ctx context.Context, groups []string) map[string]ShareOffsetsResult {
 	const api = "DescribeShareGroupOffsets"
 	out := map[string]ShareOffsetsResult{}
-	groups = slices.Compact(slices.Sorted(slices.Values(groups)))
+	groups = sorted.Set(groups)
 	ex, err := c.shareTopicExists(ctx)
 	if ex != present {
 		for _, g := range groups {

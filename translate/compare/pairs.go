@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
@@ -34,7 +35,7 @@ func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target 
 	names := search.NewTopicNameIndex(t.SourceTopics, t.TargetTopics, t.TopicMap)
 	var pairs []TopicPair
 	var unclear []string
-	for _, topic := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.SourceTopics, t.ExplicitTopics)))) {
+	for _, topic := range sorted.Set(slices.Concat(t.SourceTopics, t.ExplicitTopics)) {
 		if !t.selects(view, topic) {
 			continue
 		}

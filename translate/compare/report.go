@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -202,8 +203,8 @@ func (t *TopicResult) computeVerdict(allowed []RecordStatus) {
 		x, y := cmp.Or(a.Source, a.Target), cmp.Or(b.Source, b.Target)
 		return cmp.Or(slices.Index(listedStatuses, a.Status)-slices.Index(listedStatuses, b.Status), cmp.Compare(x.Partition, y.Partition), cmp.Compare(x.First, y.First))
 	})
-	t.InconclusiveReasons = slices.Compact(slices.Sorted(slices.Values(t.InconclusiveReasons)))
-	t.Notes = slices.Compact(slices.Sorted(slices.Values(t.Notes)))
+	t.InconclusiveReasons = sorted.Set(t.InconclusiveReasons)
+	t.Notes = sorted.Set(t.Notes)
 	t.Counts = RecordCounts{}
 	for _, p := range t.Partitions {
 		t.Counts.add(p.Counts)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -16,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // ReturnFlowQuery names the records that must be replicated before consumers return to a cluster that they have left.
@@ -61,7 +61,7 @@ func PlanReturnFlow(ctx context.Context, s *session.Session, q ReturnFlowQuery) 
 		return nil, err
 	}
 	change.StartOffsets, change.Brokers = q.StartOffsets, q.Brokers
-	for _, topic := range slices.Compact(slices.Sorted(slices.Values(q.Topics))) {
+	for _, topic := range sorted.Set(q.Topics) {
 		if err := change.AddTopic(topic); err != nil {
 			return nil, problem.Wrap(problem.Usage, err)
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -83,7 +84,7 @@ func missingTopics(p *plan.Plan) (topics []string) {
 			}
 		}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(topics)))
+	return sorted.Set(topics)
 }
 
 func readyGroups(p *plan.Plan, unready []string) (ids []string) {

@@ -2,7 +2,6 @@ package cmdline
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
 
@@ -48,7 +48,7 @@ func SuggestName(kind string, known []string, typed string) string {
 		return "Did you mean " + strings.Join(near, " or ") + "?"
 	}
 	const some = 8
-	known = slices.Compact(slices.Sorted(slices.Values(known)))
+	known = sorted.Set(known)
 	switch n := len(known); {
 	case n == 0:
 		return "None were found."

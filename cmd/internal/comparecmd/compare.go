@@ -21,6 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/compare/render"
@@ -209,7 +210,7 @@ func (o *compareOptions) options() (out compare.Options, err error) {
 // values are normalized, so that their order and spelling do not matter.
 func (o *compareOptions) shardOptions(options compare.Options) map[string]string {
 	list := func(values []string) string {
-		return strings.Join(slices.Compact(slices.Sorted(slices.Values(values))), " ")
+		return strings.Join(sorted.Set(values), " ")
 	}
 	var allowed []string
 	for _, status := range options.Allow {

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // inferAliases infers the source and target aliases when there is no configuration, and creates the flow between them.
@@ -31,7 +32,7 @@ func inferAliases(s *snapshot.Snapshot, all []*toolOutput, texts []LabeledFile) 
 			flows = append(flows, t.Log.Flows...)
 		}
 	}
-	topics = sortedDistinct(topics)
+	topics = sorted.Set(topics)
 	sources, targets := collect.AliasesFromTopics(topics)
 	if prefixes := remoteTopicPrefixes(topics); len(prefixes) == 1 && (len(sources) == 0 || slices.Contains(sources, prefixes[0])) {
 		sources = prefixes
@@ -42,7 +43,7 @@ func inferAliases(s *snapshot.Snapshot, all []*toolOutput, texts []LabeledFile) 
 		}
 	}
 	source, target := &s.Clusters[0], &s.Clusters[1]
-	if sources = sortedDistinct(sources); source.Alias == "" && len(sources) > 1 {
+	if sources = sorted.Set(sources); source.Alias == "" && len(sources) > 1 {
 		return fmt.Errorf("the pasted output shows flows from %s; also pass the MirrorMaker 2 configuration, or specify one flow: --flow %s:%s",
 			strings.Join(sources, " and "), sources[0], sources[1])
 	}
@@ -68,7 +69,7 @@ func remoteTopicPrefixes(topics []string) (out []string) {
 			out = append(out, prefix)
 		}
 	}
-	return sortedDistinct(out)
+	return sorted.Set(out)
 }
 
 // topicNames returns the topics that exist on the cluster according to this command output, including those named in checkpoints.
@@ -92,13 +93,9 @@ func (o *toolOutput) topicNames() []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-func sortedDistinct(names []string) []string {
-	return slices.Compact(slices.Sorted(slices.Values(names)))
-}
-
 // soleName returns the only distinct name in names, or "" if there is none or more than one.
 func soleName(names []string) string {
-	if names = sortedDistinct(names); len(names) == 1 {
+	if names = sorted.Set(names); len(names) == 1 {
 		return names[0]
 	}
 	return ""

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // AmbiguousClusterError means that it is unclear which cluster some pasted CLI output came from. Guessing could swap source and target.
@@ -95,7 +96,7 @@ func (a *clusterResolver) assign(p *toolOutput, cluster string) {
 		return
 	}
 	if at := p.endpoint(); at != "" {
-		a.clustersByEndpoint[at] = sortedDistinct(append(a.clustersByEndpoint[at], cluster))
+		a.clustersByEndpoint[at] = sorted.Set(append(a.clustersByEndpoint[at], cluster))
 	}
 	for id, g := range p.Groups {
 		for tp := range g.Committed {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // MergeIntoLive fills unknown values in a live snapshot from a snapshot of pasted CLI output. It never copies committed offsets, which date
@@ -36,7 +37,7 @@ func MergeIntoLive(read, pasted *snapshot.Snapshot) (added, differ []string) {
 			}
 		}
 	}
-	return sortedDistinct(added), differ
+	return sorted.Set(added), differ
 }
 
 // fillUnknown copies the known fact from into *to if *to is unknown, unless a failed request made it unknown. what

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Apply selects the group partitions of every flow by the snapshot's --group and --topic patterns. It returns the
@@ -112,7 +113,7 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 
 // AppendSkipped completes the entry with the flow and the groups, and appends it unless there are none.
 func AppendSkipped(list []finding.SkippedGroups, f *flow.Flow, ids []string, entry finding.SkippedGroups) []finding.SkippedGroups {
-	if ids = slices.Compact(slices.Sorted(slices.Values(ids))); len(ids) == 0 {
+	if ids = sorted.Set(ids); len(ids) == 0 {
 		return list
 	}
 	entry.Flow, entry.Count, entry.Examples = f.Name(), len(ids), ids[:min(len(ids), 10)]

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Reader is what shows which source topics a group reads.
@@ -26,7 +27,7 @@ func (r Reader) Topics() []string {
 	if len(topics) == 0 {
 		topics = r.CommittedTopics
 	}
-	return slices.Compact(slices.Sorted(slices.Values(topics)))
+	return sorted.Set(topics)
 }
 
 // FormerTopics returns those of the topics with an offset on the target that the group may still read, although it has no commit
@@ -36,7 +37,7 @@ func (r Reader) FormerTopics(withTargetOffset []string) []string {
 		return nil
 	}
 	isCommitted := func(topic string) bool { return slices.Contains(r.CommittedTopics, topic) }
-	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(withTargetOffset))), isCommitted)
+	return slices.DeleteFunc(sorted.Set(withTargetOffset), isCommitted)
 }
 
 // Partition is a source partition without a commit of the group, and its target partition.
