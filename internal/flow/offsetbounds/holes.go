@@ -17,21 +17,40 @@ var holesCache flow.Cache[*loss.Holes]
 // HolesOf returns the holes of the row's partition, with what --records and the state files have counted in them.
 func HolesOf(row flow.GroupPartition) loss.Holes {
 	return *holesCache.PerPartition(row, func(row flow.GroupPartition) *loss.Holes {
-		source, isSourceKnown := logRange(row.SourcePartition())
-		if !isSourceKnown || !row.SourcePartition().OrZero().Start.Known() {
+		e, isKnown := evidenceOfHoles(row)
+		if !isKnown {
 			return &loss.Holes{}
-		}
-		target := proof.Range{End: row.TargetEnd().ValueOr(flow.UnboundedOffset)}
-		tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}
-		counted := countedHolesCache.PerFlow(row.Flow, countedHoles)[tp]
-		e := loss.Evidence{Source: source, Target: target, Counted: counted, Excuse: row.HoleExcuse()}
-		e.LeftBehind = row.Flow.Moves.NeverReplicated(row.Flow.Source, tp)
-		e.ToleratesErrors = row.SourceConnector().ToleratesErrors()
-		if summary := row.SyncSummary().OrZero(); summary != nil {
-			e.Syncs, e.Tracked = syncsAroundHoles(row, *summary, ranges.LogEnds{Source: source.End, Target: target.End}), summary.Holes
 		}
 		return new(loss.Find(e))
 	})
+}
+
+// GapsOf returns the records of the row's partition that replication has passed and the target never got. isKnown is
+// false without offset syncs that are known to describe these two logs.
+func GapsOf(row flow.GroupPartition) (_ loss.Gaps, isKnown bool) {
+	mayBeReadOutOfOrder := row.Flow.Model.IsFromPaste()
+	if mayBeReadOutOfOrder || !row.TargetEnd().Known() || row.Flow.MayHaveSyncsOfOldTopic(row.Topic) {
+		return loss.Gaps{}, false
+	}
+	e, isKnown := evidenceOfHoles(row)
+	return loss.FindGaps(e), isKnown && len(e.Syncs) > 0
+}
+
+func evidenceOfHoles(row flow.GroupPartition) (_ loss.Evidence, isKnown bool) {
+	source, isSourceKnown := logRange(row.SourcePartition())
+	if !isSourceKnown || !row.SourcePartition().OrZero().Start.Known() {
+		return loss.Evidence{}, false
+	}
+	target := proof.Range{Start: row.TargetPartition().OrZero().Start.OrZero(), End: row.TargetEnd().ValueOr(flow.UnboundedOffset)}
+	tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}
+	counted := countedHolesCache.PerFlow(row.Flow, countedHoles)[tp]
+	e := loss.Evidence{Source: source, Target: target, Counted: counted, Excuse: row.HoleExcuse()}
+	e.LeftBehind = row.Flow.Moves.NeverReplicated(row.Flow.Source, tp)
+	e.ToleratesErrors = row.SourceConnector().ToleratesErrors()
+	if summary := row.SyncSummary().OrZero(); summary != nil {
+		e.Syncs, e.Tracked = syncsAroundHoles(row, *summary, ranges.LogEnds{Source: source.End, Target: target.End}), summary.Holes
+	}
+	return e, true
 }
 
 func syncsAroundHoles(row flow.GroupPartition, summary snapshot.PartitionSyncs, ends ranges.LogEnds) []syncstore.Sync {

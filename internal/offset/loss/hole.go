@@ -13,6 +13,8 @@ type Hole struct {
 	// Counted is the part of Source that was read, and Records the number of records in it that should have a replica.
 	Counted proof.Range `json:"counted,omitzero"`
 	Records int64       `json:"records,omitempty"`
+	// Time is when the offset sync at its end was written (Unix ms), or 0. Only a Tracker and FindGaps set it.
+	Time int64 `json:"time,omitempty"`
 
 	// Before a rewind, replication may have covered this many of its first offsets, and after one, of its last.
 	inEarlierPass, inLaterPass int64

@@ -29,6 +29,7 @@ func (t *Tracker) Add(previous, next syncstore.Sync) {
 	if h.Size() <= 0 {
 		return
 	}
+	h.Time = next.Time
 	if !h.ExceedsMarkers() {
 		t.small++
 	}

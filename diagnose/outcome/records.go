@@ -1,0 +1,84 @@
+package outcome
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
+)
+
+// RecordsOf says whether the records of the flow's replicated partitions arrive. If topics is not empty, only matching
+// topics count. With --group, only the partitions of those groups do, since the others were not read.
+func RecordsOf(f *flow.Flow, topics []flow.NamePattern) finding.RecordArrival {
+	a := finding.RecordArrival{Target: f.Target}
+	lags := slices.DeleteFunc(activity.MeasureLag(f, topics), func(p finding.PartitionLag) bool {
+		isUnselected := f.SelectedByFlag.Groups && len(f.GroupsOnPartition(p.Topic, p.Partition)) == 0
+		return isUnselected || !f.IsReplicatedTopic(p.Topic)
+	})
+	for i, p := range lags {
+		if i == 0 || p.Topic != lags[i-1].Topic {
+			a.Topics++
+		}
+		addPartition(&a, f.ResolveGroupPartition("", p.Topic, p.Partition))
+	}
+	if len(lags) > 0 {
+		sum := finding.SumLag(lags)
+		a.LagRecords, a.LagAgeMs = sum.Records, sum.AgeMs
+	}
+	slices.SortFunc(a.NotCounted, func(x, y finding.NotCounted) int {
+		return cmp.Or(cmp.Compare(y.Offsets, x.Offsets), strings.Compare(string(x.Reason), string(y.Reason)))
+	})
+	a.State, a.Why = arrivalState(f, a)
+	return a
+}
+
+func addPartition(a *finding.RecordArrival, row flow.GroupPartition) {
+	a.Partitions++
+	switch progress := activity.Progress(row); progress.State {
+	case lag.Stalled:
+		a.StalledPartitions++
+	case lag.Unknown:
+		a.UnknownPartitions++
+		if a.Why == "" && progress.NextUnknown != nil {
+			a.Why = progress.NextUnknown.String()
+		}
+	}
+	gaps := GapsOf(row)
+	if missing := gaps.Missing(); missing.Min > 0 {
+		a.Missing = cmp.Or(a.Missing, finding.CountBetween(0, 0))
+		a.Missing.Add(finding.CountOf(missing))
+	}
+	for _, n := range gaps.notCounted {
+		if at := slices.IndexFunc(a.NotCounted, func(sum finding.NotCounted) bool { return sum.Reason == n.Reason }); at >= 0 {
+			a.NotCounted[at].Partitions++
+			a.NotCounted[at].Offsets += n.Offsets
+		} else {
+			a.NotCounted = append(a.NotCounted, n)
+		}
+	}
+}
+
+// arrivalState takes the counts of all partitions, with the reason of the first unknown one.
+func arrivalState(f *flow.Flow, a finding.RecordArrival) (_ finding.ArrivalState, why string) {
+	switch {
+	case f.Src.Topics.Unknown():
+		return finding.ArrivalUnknown, "the topics of " + f.Source + " could not be read"
+	case activity.IsReplicationDown(f):
+		return finding.ArrivalStopped, ""
+	case a.StalledPartitions > 0:
+		return finding.ArrivalStalled, ""
+	case a.Partitions == 0:
+		return finding.ArrivalUnknown, "no replicated topic was found"
+	case a.UnknownPartitions > 0:
+		return finding.ArrivalUnknown, cmp.Or(a.Why, "only a later snapshot can show whether replication keeps up")
+	case activity.MM2DownReason(f) != nil:
+		return finding.ArrivalUnknown, "MirrorMaker 2 may be down"
+	case f.Model.IsFromPaste():
+		return finding.ArrivalUnknown, "pasted output does not show progress"
+	}
+	return finding.ArrivalSeen, ""
+}

@@ -1,0 +1,80 @@
+package loss
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+)
+
+// Gap is a hole that is certain to lack records. Unlike the counts for a group, it stays a loss after the source has
+// deleted them: the consumers of the target never got them.
+type Gap struct {
+	Hole
+	Missing Count
+	// IsAtEnd is set if no offset sync follows it yet.
+	IsAtEnd bool
+}
+
+// Gaps accounts for all source offsets of a partition that replication has passed, and that have no replica.
+type Gaps struct {
+	Lost []Gap // in the order of the target log
+	// Excused counts the offsets in holes that Evidence.Excuse may explain, and LeftBehind those that a failover does.
+	Excused, LeftBehind int64
+	// BeforeSyncs counts the offsets below the oldest offset sync. They may precede the start of replication.
+	BeforeSyncs int64
+}
+
+// FindGaps returns the gaps after the oldest offset sync. It leaves out those that lie below the target's log start
+// offset, since the target would have deleted their records by now.
+//
+// The source's log start offset must have been read after the target's log end offset. Every replica of a deleted record
+// then lies below that end, which shows that retention has overtaken a connector that is still stopped.
+func FindGaps(e Evidence) (gaps Gaps) {
+	if len(e.Syncs) == 0 {
+		return gaps
+	}
+	oldest, synced := e.Syncs[0], e.Syncs
+	if oldest.Downstream >= e.Target.Start {
+		gaps.BeforeSyncs = max(0, oldest.Upstream-oldest.Downstream)
+	}
+	e.Syncs = WithReached(e.Syncs, syncstore.Sync{Upstream: e.Source.Start, Downstream: e.Target.End})
+	e.Source.Start = oldest.Upstream // or Find would omit the holes that the source has deleted
+	holes := Find(e)
+	for _, h := range holes.All {
+		if h.Target.End < e.Target.Start {
+			continue
+		}
+		missing, left := h.MissingFrom(h.Source.Start, e.Excuse), holes.LeftBehind.OffsetsIn(h)
+		gaps.LeftBehind += left
+		missing = Count{Min: missing.Min - left, Max: max(0, missing.Max-left)}
+		if missing.Min <= 0 || !e.Excuse.ExpectsEveryRecord() {
+			gaps.Excused += missing.Max
+			continue
+		}
+		gap := Gap{Hole: h, Missing: missing, IsAtEnd: h.Target.End == e.Target.End}
+		gap.Time = timeOf(h, e.Tracked, synced)
+		gaps.Lost = append(gaps.Lost, gap)
+	}
+	return gaps
+}
+
+// timeOf dates a hole by the offset sync that ends it. Failing that, it takes the next one that is known, or the last.
+func timeOf(h Hole, tracked []Hole, syncs []syncstore.Sync) (ms int64) {
+	if i := slices.IndexFunc(tracked, func(t Hole) bool { return t.end() == h.end() }); i >= 0 && tracked[i].Time > 0 {
+		return tracked[i].Time
+	}
+	for _, s := range syncs {
+		if ms = max(ms, s.Time); s.Time > 0 && s.Downstream >= h.Target.End {
+			break
+		}
+	}
+	return ms
+}
+
+// Missing counts the records of all gaps.
+func (g Gaps) Missing() (sum Count) {
+	for _, gap := range g.Lost {
+		sum = sum.Plus(gap.Missing)
+	}
+	return sum
+}
