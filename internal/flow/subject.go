@@ -94,17 +94,18 @@ func (model *Model) listSubjects(g finding.Granularity) []CheckSubject {
 // subjectsWithoutGroups returns the replicated topics or partitions on which no selected group has an offset: a consumer
 // may need them later, or keep its offsets outside Kafka. It omits the partitions whose log offsets were not read.
 func (f *Flow) subjectsWithoutGroups(g finding.Granularity) (out []CheckSubject) {
-	isSelected := f.SelectedByFlag.Groups || f.SelectedByFlag.Topics
-	if isSelected || f.Model.IsFromPaste() || g != finding.PerTopic && g != finding.PerPartition {
+	if f.SelectedByFlag.Groups || f.Model.IsFromPaste() || g != finding.PerTopic && g != finding.PerPartition {
 		return nil
 	}
 	consumedTopics, consumedPartitions := map[string]bool{}, map[*partitionData]bool{}
 	for _, row := range f.GroupPartitions {
 		consumedTopics[row.Topic], consumedPartitions[row.partition] = true, true
 	}
+	patterns, _ := CompilePatterns(f.Model.Snap.Scope.Topics) // selection has reported an invalid one
 	for _, t := range f.Src.Topics.ValueOr(nil) {
 		isListed := g == finding.PerTopic && consumedTopics[t.Name]
-		if isListed || !f.IsReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
+		isSelected := !f.SelectedByFlag.Topics || AnyMatch(patterns, t.Name)
+		if isListed || !isSelected || !f.IsReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
 			continue
 		}
 		for i, p := range t.Partitions {

@@ -3,6 +3,7 @@ package activity
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -84,17 +85,21 @@ func targetGrew(f *flow.Flow) bool {
 }
 
 func anyTargetPartitionGrew(f *flow.Flow) bool {
-	for _, row := range f.GroupPartitions {
-		e, ok := row.InPreviousSnapshot()
-		if !ok || row.Part < 0 {
-			continue
+	hasGrown := func(row flow.GroupPartition) bool {
+		before, hasBefore := row.InPreviousSnapshot()
+		if !hasBefore || row.Part < 0 {
+			return false
 		}
-		was, known := e.TargetLogEndOffset()
-		if is, ok := row.TargetLogEndOffset(); ok && known && is > was {
+		was, wasKnown := before.TargetLogEndOffset()
+		is, isKnown := row.TargetLogEndOffset()
+		return wasKnown && isKnown && is > was
+	}
+	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
+		if s.Flow == f && hasGrown(s.Row) {
 			return true
 		}
 	}
-	return false
+	return !f.IsSelected() && slices.ContainsFunc(f.GroupPartitions, hasGrown) // such a flow has no subjects
 }
 
 // IsRunningOnConnect reports whether the flow runs on Kafka Connect, and is seen to be alive there.
