@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/accuracy"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
@@ -22,6 +23,9 @@ import (
 func whenPartition(holds func(flow.GroupPartition) bool) func(cause, effect *candidate) bool {
 	return func(_, effect *candidate) bool { return effect.subject.Row.IsSet() && holds(effect.subject.Row) }
 }
+
+// isNoPastGap keeps a gap a finding of its own: it stays when its cause is corrected, and is accepted by itself.
+func isNoPastGap(_, effect *candidate) bool { return effect.finding.Kind != check.KindGap }
 
 // isConnectorMissing reports whether the effect is a missing checkpoint connector. Disabled offset syncs can cause that: since 3.9.0, they
 // make the connector's configuration invalid (KAFKA-16254).

@@ -112,8 +112,8 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.CheckpointsOnWrongCluster, nil},
 	},
 	codes.RecordsDropped: {
-		{codes.RecordsRejected, nil},
-		{codes.ACLMissing, isNotGroupACL},
+		{codes.RecordsRejected, isNoPastGap},
+		{codes.ACLMissing, func(cause, effect *candidate) bool { return isNoPastGap(cause, effect) && isNotGroupACL(cause, effect) }},
 		{codes.OffsetSyncsShared, nil},
 		{codes.OffsetFromEarlierTopic, nil},
 		{codes.CheckpointsOnWrongCluster, nil},

@@ -76,7 +76,7 @@ type flowFindings struct {
 func (e *engine) findingsOfFlow(f *flow.Flow) flowFindings {
 	own, wide := map[subjectKey][]*candidate{}, map[subjectKey][]int{}
 	for n, x := range e.candidates {
-		if x.finding.Flow != f.Name() || x.finding.IsLikely { // a guess decides no outcome
+		if x.finding.Flow != f.Name() || x.finding.IsLikely || x.finding.Kind == check.KindGap { // these decide no outcome
 			continue
 		}
 		if x.check.Granularity == finding.PerGroupPartition {

@@ -112,6 +112,10 @@ type Finding struct {
 	// FormerSlug is the slug under which an earlier release reported this mistake. Suppressions may still use it, or its code.
 	FormerSlug Slug `json:"-"`
 
+	// OccurredMs dates a finding about a past event (Unix ms), so that a suppression can accept it and not the next. It is 0
+	// for a fault that lasts.
+	OccurredMs int64 `json:"-"`
+
 	// IsIdleKey marks a setting that nothing reads, and that can be removed without a replacement. check shows those of
 	// one file as one entry.
 	IsIdleKey bool `json:"-"`

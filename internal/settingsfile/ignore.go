@@ -14,8 +14,10 @@ type IgnoreEntry struct {
 	Path, Key, Flow string
 	Reason          string
 	Expires         string // last valid day as YYYY-MM-DD; empty means never
-	File            string
-	Line, Column    int
+	// BeforeMs limits the entry to events before that time (Unix ms), such as gaps. 0 means no limit.
+	BeforeMs     int64
+	File         string
+	Line, Column int
 }
 
 func (p parser) parseIgnore(s *Settings, n *confdoc.Node) error {
@@ -54,9 +56,15 @@ func (p parser) parseIgnore(s *Settings, n *confdoc.Node) error {
 					return p.fail(f.Value, fmt.Sprintf("%q is not a date", text), "use the format 2027-03-31")
 				}
 				e.Expires = text
+			case "before":
+				before, err := time.Parse(time.RFC3339, text)
+				if err != nil || before.UnixMilli() <= 0 {
+					return p.fail(f.Value, fmt.Sprintf("%q is not a time", text), "use the format 2027-03-31T12:00:00Z")
+				}
+				e.BeforeMs = before.UnixMilli()
 			default:
 				return p.failAt(f.Line, f.Column, fmt.Sprintf("unknown field %q in an ignore entry", f.Key),
-					"use rules, path, key, flow, reason or expires")
+					"use rules, path, key, flow, before, reason or expires")
 			}
 		}
 		switch {

@@ -54,6 +54,10 @@ const KindHarmless = "harmless"
 // KindMayBePending is the Kind of a finding about work that may only be pending. It leaves the partition's status as it is.
 const KindMayBePending = "may be pending"
 
+// KindGap is the Kind of a finding about records that a partition has lost in the past. It is no cause of a group's
+// state, and no fault of the present explains it.
+const KindGap = "gap"
+
 func SubjectsFromGroupIDs(ids []string) []finding.Subject {
 	out := make([]finding.Subject, 0, len(ids))
 	for _, id := range ids {

@@ -63,6 +63,9 @@ func entryCovers(e *settingsfile.IgnoreEntry, f *finding.Finding, at finding.Sub
 	if e.Key != "" && !matchGlob(e.Key, at.Key, false) {
 		return false
 	}
+	if isEarlierEvent := 0 < f.OccurredMs && f.OccurredMs < e.BeforeMs; e.BeforeMs > 0 && !isEarlierEvent {
+		return false
+	}
 	return e.Flow == "" || matchGlob(normalizeFlow(e.Flow), normalizeFlow(f.Flow), false)
 }
 

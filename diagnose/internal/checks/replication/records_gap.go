@@ -1,0 +1,167 @@
+package replication
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+)
+
+var gapInPartition = check.Check{
+	Code:        codes.RecordsDropped,
+	Granularity: finding.PerPartition,
+	Applies:     isJudgedForGaps,
+}.OnRow(findGap)
+
+// isJudgedForGaps is false with --group, which asks only what those groups would miss.
+func isJudgedForGaps(model *flow.Model, s flow.CheckSubject) bool {
+	asksAboutGroups := s.Flow.SelectedByFlag.Groups && mayCarryGroups(s.Flow)
+	return !asksAboutGroups && flow.MayBeReplicatedPartition(model, s)
+}
+
+var carriesGroupsCache flow.Cache[bool]
+
+// mayCarryGroups reports whether groups may move to the flow's target. They do so along a return flow, in a failback.
+func mayCarryGroups(f *flow.Flow) bool {
+	return carriesGroupsCache.PerFlow(f, func(f *flow.Flow) bool {
+		purpose := residence.PurposeOf(f)
+		return purpose.Kind != mm2.RecordsOnly || purpose.Basis == mm2.ByReturnFlow
+	})
+}
+
+// findGap reports records that replication has passed and the target never got. While a group has yet to consume some,
+// the finding on that group stands for the partition.
+func findGap(row flow.GroupPartition) check.Problem {
+	gaps := outcome.GapsOf(row)
+	if len(gaps.Lost) == 0 || slices.ContainsFunc(row.Flow.GroupsOnPartition(row.Topic, row.Part), isReportedForGroup) {
+		return nil
+	}
+	return partitionGap{row: row, newest: gaps.Lost[len(gaps.Lost)-1]}
+}
+
+func isReportedForGroup(row flow.GroupPartition) bool {
+	if !mayMissRecords(row.Flow.Model, flow.CheckSubject{Flow: row.Flow, Row: row}) {
+		return false
+	}
+	p, isDropped := findDroppedRecords(row).(droppedRecords)
+	return isDropped && p.lost != nil
+}
+
+// gapTotal sums up the gaps of a flow.
+type gapTotal struct {
+	missing    loss.Count
+	partitions int
+}
+
+var gapTotalCache flow.Cache[gapTotal]
+
+func sumGaps(f *flow.Flow) (total gapTotal) {
+	for _, row := range replicatedPartitions(f) {
+		if gaps := outcome.GapsOf(row); len(gaps.Lost) > 0 {
+			total = gapTotal{total.missing.Plus(gaps.Missing()), total.partitions + 1}
+		}
+	}
+	return total
+}
+
+type partitionGap struct {
+	row    flow.GroupPartition
+	newest loss.Gap
+}
+
+func (p partitionGap) sourceStart() int64 { return p.row.SourcePartition().OrZero().Start.OrZero() }
+
+func (p partitionGap) isOnSource() bool { return p.sourceStart() < p.newest.Source.End }
+
+// occurredMs is 0 while the gap may still grow, so that it cannot be accepted yet.
+func (p partitionGap) occurredMs() int64 {
+	if p.newest.IsAtEnd && activity.Progress(p.row).Records > 0 {
+		return 0
+	}
+	return p.newest.Time
+}
+
+func (p partitionGap) Finding() *finding.Finding {
+	row, f, gap := p.row, p.row.Flow, p.newest
+	total := gapTotalCache.PerFlow(f, sumGaps)
+	fd := &finding.Finding{
+		Kind:       check.KindGap,
+		OccurredMs: p.occurredMs(),
+		Title:      fmt.Sprintf("Replication to %s has lost %s", f.Target, finding.CountOf(total.missing).WithNoun("record")),
+		Cause: fmt.Sprintf("%s-%d on %s lacks %s of %s-%d, between source offsets %d and %d. %s", row.TargetTopicName, row.Part, f.Target,
+			finding.CountOf(gap.Missing).WithNoun("record"), row.Topic, row.Part, gap.Source.Start, gap.Source.End, p.describeCause()),
+		Consequence: "Consumers on " + f.Target + " never receive these records: MirrorMaker 2 does not go back for them.",
+	}
+	if total.missing != gap.Missing {
+		fd.Cause += fmt.Sprintf(". All gaps together lack %s in %s",
+			finding.CountOf(total.missing).WithNoun("record"), finding.CountWithNoun(total.partitions, "partition"))
+	}
+	fd.AddEvidence("before the gap", finding.FormatOffsetPair(gap.Source.Start, gap.Target.Start))
+	fd.AddEvidence("after the gap", finding.FormatOffsetPair(gap.Source.End, gap.Target.End))
+	fd.AddEvidence("log start on "+f.Source, p.sourceStart())
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.GetOffsetsCommand(f.Src, row.Topic, " --time -2", "the log start offset"))
+	return fd
+}
+
+func (p partitionGap) describeCause() string {
+	connector := p.row.SourceConnector()
+	setting, isLatest := startsAtLatest(connector)
+	switch {
+	case !p.isOnSource() && p.newest.IsAtEnd:
+		return "The source deleted them before they were replicated"
+	case isLatest:
+		return fmt.Sprintf("With auto.offset.reset=latest (%s), a connector skips to the end of the log if it has no usable "+
+			"stored offset, as after it was renamed", flow.ConfigOrigin(setting))
+	case connector.ToleratesErrors():
+		return "With errors.tolerance=all, the source connector drops the records that the target rejects"
+	case !p.isOnSource():
+		return "The source has deleted them, so its retention may have overtaken a stopped or slow connector"
+	}
+	return "The cause was not found. The connector's offsets may have been changed, or it had errors.tolerance=all or a transform"
+}
+
+// Fixes does not replicate the partitions again, which would duplicate all their later records.
+func (p partitionGap) Fixes(m check.MergedFinding) []repair.Fix {
+	f, gaps := m.Flow, check.ProblemsOfType[partitionGap](m)
+	text := "The source no longer has these records. Keep its retention longer than any stop of MirrorMaker 2."
+	var steps []repair.Step
+	if at := slices.IndexFunc(gaps, partitionGap.isOnSource); at >= 0 {
+		text = "If " + f.Target + " needs the records, produce them there again while the source has them."
+		command := repair.CompareTopicCommand(f, gaps[at].row.Topic, "").Command
+		steps = append(steps, repair.ManualStep{Text: "list the missing records", Command: command})
+	}
+	if _, isLatest := startsAtLatest(p.row.SourceConnector()); isLatest {
+		text += " auto.offset.reset=earliest prevents the next gap, but does not fill this one."
+		steps = append(steps, startAtEarliestStep(f))
+	}
+	if p.row.SourceConnector().ToleratesErrors() {
+		text += " With errors.tolerance=none, a rejected record fails the task instead of being dropped."
+		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
+	}
+	return repair.MM2Fix(text+" "+acceptanceAdvice(f, gaps), 0, steps...)
+}
+
+// acceptanceAdvice names the gaps by a time, so that the entry is one line for any number of partitions. It is in YAML's
+// flow style, which stays valid when the screen wraps it.
+func acceptanceAdvice(f *flow.Flow, gaps []partitionGap) string {
+	var newestMs int64
+	for _, gap := range gaps {
+		if gap.occurredMs() == 0 {
+			return "The loss may grow until replication resumes. Then run diagnose again to see how to accept it."
+		}
+		newestMs = max(newestMs, gap.occurredMs())
+	}
+	before := time.UnixMilli(newestMs).UTC().Truncate(time.Second).Add(time.Second).Format(time.RFC3339)
+	return fmt.Sprintf("To accept this loss, but no later one, add this entry to the ignore list of .mm2doctor.yaml: "+
+		"`ignore: [{rules: [%s], flow: %s, before: %s, reason: accepted-loss}]`.", codes.RecordsDropped, f.Name(), before)
+}
