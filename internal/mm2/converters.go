@@ -32,3 +32,16 @@ func EffectOfConverter(class string) ConverterEffect {
 	}
 	return UnknownConverter
 }
+
+// SimpleHeaderConverterClass is Connect's default header converter. It writes text as it is, and bytes as Base64.
+const SimpleHeaderConverterClass = "org.apache.kafka.connect.storage.SimpleHeaderConverter"
+
+// RejectsInsertedHeader reports whether a header converter fails on the header that a transform adds. InsertHeader
+// (KIP-145, 3.0.0) parses its literal into a string or a number, and ByteArrayConverter accepts only bytes. The task
+// then fails on its first record, or with errors.tolerance=all drops every record.
+//
+// None of Kafka's converters both accepts that header and keeps the replicated ones, which are bytes.
+func RejectsInsertedHeader(headerConverter, transformClass string) bool {
+	name := strings.TrimPrefix(strings.TrimSpace(transformClass), "org.apache.kafka.connect.transforms.")
+	return name == "InsertHeader" && EffectOfConverter(strings.TrimSpace(headerConverter)) == KeepsBytes
+}
