@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var workerCluster = check.Check{
@@ -162,6 +163,7 @@ func (p misplacedWorker) Finding() *finding.Finding {
 	default:
 		p.describeClusterID(fd)
 	}
+	fd.Cause += p.describeDuplicates()
 	if onSource.Records > 0 {
 		fd.AddEvidence("checkpoints on "+onSource.Cluster, fmt.Sprintf("%s: %s records", onSource.Topic, finding.FormatCount(onSource.Records)))
 	}
@@ -210,11 +212,47 @@ func (p misplacedWorker) Fixes(check.MergedFinding) []repair.Fix {
 	default:
 		p.fixOnConnect(&fix)
 	}
-	fix.Steps = append(fix.Steps, repair.ManualStep{
-		Text:    "list the topics that were replicated to the wrong cluster; delete them once nothing consumes them",
-		Command: repair.TopicsCommand(f.Src, "--list"),
-	})
+	if replicas := p.replicasOnSource(); len(replicas) > 0 {
+		fix.Steps = append(fix.Steps, repair.ManualStep{
+			Text: fmt.Sprintf("once nothing consumes them, delete the replicas that the worker has written to %s: %s",
+				f.Source, flow.JoinTruncated(replicas, 5)),
+			Destructive: true,
+			Undo:        "none: the records remain in the original topics",
+		})
+	}
 	return []repair.Fix{fix}
+}
+
+func (p misplacedWorker) isOnSource() bool { return !p.isClusterKnown || p.alias == p.flow.Source }
+
+// replicasOnSource returns the topics that the worker has written beside their originals. If topics keep their names,
+// there is none: the topic that it has written to is the original.
+func (p misplacedWorker) replicasOnSource() (names []string) {
+	f := p.flow
+	for _, original := range f.Src.Topics.OrZero() {
+		replica := f.TargetTopicName(original.Name)
+		isReplicated := !f.SourceTopicFilterDecision(original.Name).IsExcluded() && !f.IsKafkaOrMM2InternalTopic(original.Name)
+		if p.isOnSource() && isReplicated && replica != original.Name && f.Src.Topic(replica) != nil {
+			names = append(names, replica)
+		}
+	}
+	return names
+}
+
+// describeDuplicates returns the end of the cause if the worker writes records back into the topics that it reads.
+func (p misplacedWorker) describeDuplicates() string {
+	f := p.flow
+	writesElsewhere := f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known()
+	if !p.isOnSource() || writesElsewhere || !f.EffectiveReplicationPolicy().KeepsNames() {
+		return ""
+	}
+	reason := "Topics keep their names, so"
+	if f.HasTransforms() {
+		reason = "Unless a transform renames them,"
+	}
+	topics := cmp.Or(flow.JoinTruncated(sorted.Set(syncedTopics(f)), 3), "all that are replicated")
+	return fmt.Sprintf(". %s the source's own topics (%s) fill with duplicates while the source connector runs. They are the originals: keep them",
+		reason, topics)
 }
 
 func (p misplacedWorker) fixOnStrimzi(fix *repair.Fix) {

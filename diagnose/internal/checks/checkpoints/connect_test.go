@@ -1,6 +1,7 @@
 package checkpoints
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,6 +35,34 @@ func TestFixPointsWorkerAtTargetInEachMode(t *testing.T) {
 		fix := repair.RenderFixes(f, nil, misplacedWorker{flow: f}.Fixes(check.MergedFinding{Flow: f}))[0]
 		if string(fix.Mode) != tc.fixMode || !strings.Contains(fix.Steps[0].Command, tc.want) {
 			t.Errorf("%s %s: %s: %s", tc.mode, tc.api, fix.Mode, fix.Steps[0].Command)
+		}
+	}
+}
+
+func TestWorkerOnSourceNeverDeletesAnOriginal(t *testing.T) {
+	const deletion = "once nothing consumes them, delete the replicas that the worker has written to a: a.orders"
+	for policy, keepsNames := range map[string]bool{mm2.DefaultPolicyClass: false, mm2.IdentityPolicyClass: true} {
+		settings := []snapshot.ConfigEntry{{Key: mm2.KeyPolicyClass, Value: policy}, {Key: mm2.KeyTopics, Value: "orders"}}
+		topics := []snapshot.Topic{{Name: "a.invoices"}, {Name: "a.orders"}, {Name: "orders"}}
+		f := flow.NewModel(&snapshot.Snapshot{
+			Clusters: []snapshot.Cluster{{Alias: "a", Topics: snapshot.KnownFact(topics)}, {Alias: "b"}},
+			Flows: []snapshot.Flow{{
+				Source: "a", Target: "b", Mode: mm2.ModeConnect, WorkerVersion: "3.9.1", Policy: snapshot.Policy{Class: policy, Separator: "."},
+				RunningConfig: snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: settings, Checkpoint: settings}),
+			}},
+		}).Flows[0]
+		problem := misplacedWorker{flow: f, isClusterKnown: true, alias: "a"}
+		var deletions []string
+		for _, step := range repair.RenderFixes(f, nil, problem.Fixes(check.MergedFinding{Flow: f}))[0].Steps {
+			if strings.Contains(step.Text, "delete") && !strings.HasPrefix(step.Text, "delete the nested topics") {
+				deletions = append(deletions, step.Text)
+			}
+		}
+		if keepsNames && len(deletions) > 0 || !keepsNames && !slices.Equal(deletions, []string{deletion}) {
+			t.Errorf("%s: the deletions are %q", policy, deletions)
+		}
+		if cause := problem.Finding().Cause; strings.Contains(cause, "fill with duplicates") != keepsNames {
+			t.Errorf("%s: %s", policy, cause)
 		}
 	}
 }
