@@ -93,7 +93,7 @@ var flowRules = []func(*flow) problems{
 	whenRunning(findCancelledIncludes),
 	whenRunning(findSuspectReplicationFactors),
 	whenRunning(findWrongConverters),
-	whenRunning(findChangedHeaders),
+	whenRunning(findHeaderConflicts),
 	whenRunning(findOutrankedSettings),
 	whenRunning(findSettingsMissingOnWorker),
 	whenRunning(findClientConflicts),

@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,11 +13,15 @@ import (
 
 // findWrongConverters reports converters other than ByteArrayConverter, which would alter the replicated bytes.
 func findWrongConverters(f *flow) (found problems) {
+	keys := []string{mm2.KeyKeyConverter, mm2.KeyValueConverter}
+	if _, insertsHeader := f.headerInsertion(); !insertsHeader { // otherwise findHeaderConflicts judges that converter
+		keys = append(keys, mm2.KeyHeaderConverter)
+	}
 	for _, component := range allComponents {
 		if !f.HasComponent(component) || component == conf.Worker && f.setup.worker != nil {
 			continue // a worker file's converters count only where a connector has none of its own
 		}
-		for _, key := range []string{mm2.KeyKeyConverter, mm2.KeyValueConverter, mm2.KeyHeaderConverter} {
+		for _, key := range keys {
 			e, _ := f.ExplicitSetting(component, key)
 			converter, class := f.newSetting(component, key, e), strings.TrimSpace(e.Value)
 			if converter.isGiven() && mm2.EffectOfConverter(class) != mm2.KeepsBytes {
@@ -51,39 +54,6 @@ func findInheritedConverters(f *flow, component conf.Component) (found problems)
 		}
 	}
 	return found
-}
-
-// findChangedHeaders reports a source connector that gets a header converter which changes the bytes from its Connect
-// worker. Connect's default, SimpleHeaderConverter, writes bytes as Base64.
-func findChangedHeaders(f *flow) problems {
-	worker := f.setup.worker
-	_, isGiven := f.ExplicitSetting(conf.SourceConnector, mm2.KeyHeaderConverter)
-	if worker == nil || isGiven || !f.HasComponent(conf.SourceConnector) || !f.isComplete(conf.SourceConnector) {
-		return nil
-	}
-	class := cmp.Or(worker.value(mm2.KeyHeaderConverter), "org.apache.kafka.connect.storage.SimpleHeaderConverter")
-	if isUnresolved(class) || mm2.EffectOfConverter(class) == mm2.KeepsBytes {
-		return nil
-	}
-	return problems{inheritedHeaderConverter{f.setting(conf.SourceConnector, mm2.KeyHeaderConverter), class}}
-}
-
-type inheritedHeaderConverter struct {
-	converter setting
-	class     string
-}
-
-func (p inheritedHeaderConverter) describe() draft {
-	c := p.converter
-	return draft{
-		slug:        slugs.ConverterMissing,
-		severity:    finding.Warning,
-		at:          c.location(),
-		flow:        c.flow.Name(),
-		cause:       fmt.Sprintf("The %s has no %s, and the worker's is %s, which re-encodes header values.", c.component, c.key, shortName(p.class)),
-		consequence: "If records have headers, consumers on " + c.flow.Target + " read other values than on " + c.flow.Source + ".",
-		fixes:       c.addFix(mm2.ByteArrayConverterClass),
-	}
 }
 
 type wrongConverter struct {

@@ -206,7 +206,7 @@ var configCodes = []CodeInfo{
 	{
 		Code:     codes.ErrorsTolerated,
 		Slug:     slugs.ErrorsTolerated,
-		Slugs:    []Slug{slugs.RecordsTransformed},
+		Slugs:    []Slug{slugs.RecordsTransformed, slugs.InsertedHeaderRejected},
 		Severity: Warning,
 		Stage:    StageNone,
 		Title:    "The source connector may drop or change records",

@@ -39,6 +39,7 @@ var lintRules = map[Slug]LintRule{
 	slugs.GroupTopicFilteredOut:      {NoEdit, NoEdit, noTraits, nil},
 	slugs.IdentityFanIn:              {NoEdit, NoEdit, HarmsLater, []Code{codes.GroupWrittenByTwoFlows}},
 	slugs.IdentityLoop:               {NoEdit, NoEdit, HarmsLater, []Code{codes.FailbackReinjects}},
+	slugs.InsertedHeaderRejected:     {NoEdit, NoEdit, HarmsLater, []Code{codes.SourceConnectorNotWorking, codes.RecordsDropped}},
 	slugs.IntervalUnitSuspect:        {NoEdit, NoEdit, AboutValue, nil},
 	slugs.IntervalsDisagree:          {NoEdit, NoEdit, noTraits, nil},
 	slugs.KeyOnWrongConnector:        {NoEdit, NoEdit, noTraits, nil},

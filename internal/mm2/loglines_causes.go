@@ -230,10 +230,11 @@ var failureCauses = []FailureCause{
 		ID:       "converter",
 		Family:   FamilySetup,
 		Blocks:   true,
-		Settings: []string{".converter"},
+		Settings: []string{"transforms", ".converter"},
 		phrases:  []string{"for ByteArrayConverter", "ByteArrayConverter is not compatible"},
-		Meaning:  "a transform or converter does not fit MirrorMaker 2's records, which are raw bytes",
-		Fix:      "Remove the transforms that turn the key or value into anything but bytes, and use ByteArrayConverter.",
+		Meaning:  "a transform, such as InsertHeader, produces a header, key or value that is not bytes, and ByteArrayConverter rejects it",
+		Fix: "With InsertHeader, and source records without headers, set header.converter to " + SimpleHeaderConverterClass + ". " +
+			"Otherwise replace the transform by one that produces bytes, or remove it if nothing relies on it.",
 	},
 	{
 		ID:       "transform",

@@ -184,6 +184,7 @@ const (
 	OffsetSyncsConflict        Slug = "offset-syncs-conflict"
 	ErrorsTolerated            Slug = "errors-tolerated"
 	RecordsTransformed         Slug = "records-transformed"
+	InsertedHeaderRejected     Slug = "inserted-header-rejected"
 	RecordsRerouted            Slug = "records-rerouted"
 	ReplicationFactorRefused   Slug = "replication-factor-refused"
 	OffsetLagHigh              Slug = "offset-lag-high"

@@ -156,20 +156,27 @@ func (p wrongConverters) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
 	if repair.DeploymentMode(f) == mm2.ModeDedicated {
-		text := "Remove the converters from the file, since MirrorMaker 2 sets ByteArrayConverter itself, or " +
+		text := "Remove key.converter and value.converter from the file, since MirrorMaker 2 sets ByteArrayConverter itself, or " +
 			"override them for the flow. Then restart MirrorMaker 2."
-		return repair.MM2Fix(text, wait, byteArrayConvertersStep(flow.SourceAndCheckpointConnectors...))
+		return repair.MM2Fix(text, wait, byteArrayConvertersStep(f, flow.SourceAndCheckpointConnectors...))
 	}
 	var steps []repair.Step
 	for _, fault := range p.faults {
-		steps = append(steps, repair.OnConnector(f, fault.of, byteArrayConvertersStep(fault.connector)))
+		steps = append(steps, repair.OnConnector(f, fault.of, byteArrayConvertersStep(fault.of, fault.connector)))
 	}
-	text := "Set the three converters. Checkpoints are rewritten; records that were already replicated do not change."
+	text := "Set the converters. Checkpoints are rewritten; records that were already replicated do not change."
 	return repair.MM2Fix(text, wait, steps...)
 }
 
-func byteArrayConvertersStep(connectors ...string) repair.ConfigStep {
-	return repair.ConfigStep{Connectors: connectors, Values: repair.ByteArrayConverterSettings}
+// byteArrayConvertersStep leaves the header converter alone beside a transform. A snapshot lacks the transform's class,
+// and InsertHeader fails with ByteArrayConverter. In dedicated mode, one line sets it for all connectors of the flow.
+func byteArrayConvertersStep(f *flow.Flow, connectors ...string) repair.ConfigStep {
+	step := repair.ConfigStep{Connectors: connectors, Values: slices.Clone(repair.ByteArrayConverterSettings)}
+	reachesSource := slices.Contains(connectors, flow.SourceConnectorClass) || repair.DeploymentMode(f) == mm2.ModeDedicated
+	if reachesSource && f.HasTransforms() {
+		step.Values = slices.DeleteFunc(step.Values, func(v snapshot.NameValue) bool { return v.Name == mm2.KeyHeaderConverter })
+	}
+	return step
 }
 
 // undecodableRecords are undecodable records in the checkpoints topic that no known converter setting explains.
@@ -213,7 +220,7 @@ func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	text := "Set converters on the checkpoint connector. Without them it uses the worker's converters, which may " +
 		"write JSON."
-	setConverters := repair.MM2Fix(text, wait, byteArrayConvertersStep(flow.CheckpointConnectorClass))
+	setConverters := repair.MM2Fix(text, wait, byteArrayConvertersStep(f, flow.CheckpointConnectorClass))
 	if len(p.checkpoints.Newest) > 0 {
 		// Valid checkpoints exist, so another producer is likelier than a wrong converter.
 		return append(stopProducer, setConverters...)
