@@ -14,6 +14,7 @@ import (
 // addFixes gives a finding the fixes of its winning explanation, or else those of its check. all has the findings of
 // the report, each with its winner.
 func (e *engine) addFixes(r *reported, all []*reported) {
+	r.Fixes = reviewedFileFixes(r.flow(), r.Fixes)
 	winner, fixes := r.winner, r.ownFixes
 	switch {
 	case winner.namesCause() && winner.fixes != nil:
@@ -30,7 +31,7 @@ func (e *engine) addFixes(r *reported, all []*reported) {
 		rendered = repair.RenderFixes(r.flow(), e.lintErrors, fixes)
 	}
 	if winner.strength == wrongSetting {
-		r.Fixes = withModeAndWaitOf(winner.fileFixes, rendered)
+		r.Fixes = withModeAndWaitOf(reviewedFileFixes(r.flow(), winner.fileFixes), rendered)
 		if r.isOpen() && len(r.Fixes) > 0 {
 			return
 		}

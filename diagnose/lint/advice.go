@@ -17,10 +17,11 @@ const maxFollowUps = 2
 func (r *report) reviewAdvice() {
 	r.settleRivalRenames()
 	r.mergeConsequences()
+	flows := r.files.indexFlows()
 	byPriority := func(a, b draft) int { return cmp.Compare(b.priority(), a.priority()) }
 	for _, d := range slices.SortedStableFunc(slices.Values(r.drafts), byPriority) {
 		for i, advice := range d.fixes {
-			d.fixes[i] = r.trial.soundRemedy(advice)
+			d.fixes[i] = r.trial.permittedRemedy(advice, flows, d.flow)
 		}
 		if len(d.fixes) > 0 {
 			r.trial.accept(d.fixes[0])
@@ -35,6 +36,22 @@ func (d draft) priority() finding.Severity {
 		return 0
 	}
 	return d.severity
+}
+
+// permittedRemedy returns the sound form of a remedy or, if the gate refuses that, of its fallback. If the gate refuses both, it
+// returns only words that say why.
+func (t *trial) permittedRemedy(r remedy, flows flowIndex, flowName string) remedy {
+	judged, refusal := flows.passGate(t.soundRemedy(r), flowName)
+	if refusal == "" {
+		return judged
+	}
+	if r.fallback != nil && r.fallback.isForOneFlow {
+		if other := t.permittedRemedy(*r.fallback, flows, flowName); len(other.changes) > 0 {
+			other.needsReview = true
+			return other
+		}
+	}
+	return remedy{mode: r.mode, text: refusal, caution: refusal, isWithheld: true}
 }
 
 // soundRemedy returns the first of these that passes its trial: the remedy, the remedy with its follow-ups, and its

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 // remedy is the advice of a finding. report.reviewAdvice tries its changes before it becomes a finding.Fix.
@@ -31,6 +32,8 @@ type remedy struct {
 	isWithheld  bool // it failed, and has lost its changes
 	isUntried   bool
 	caution     string // the part of text that says why it is withheld
+	effects     []gate.Effect
+	conditions  gate.Conditions // under which the gate passes the effects
 }
 
 // obstacleMark stands, in the text of a fallback, for the finding that rules out the first choice.

@@ -35,6 +35,10 @@ func (t *trial) fixOf(r remedy) finding.Fix {
 	for _, c := range r.changes {
 		fix.Steps = appendStep(fix.Steps, c.step())
 	}
+	fix.Steps[0].Effects, fix.Steps[0].OnlyIf = r.effects, r.conditions
+	for _, condition := range r.conditions {
+		fix.AddCaution(condition.Preface())
+	}
 	result := t.try(r)
 	stateFrom4, otherFrom4 := splitAspects(result.from4)
 	stateBefore4, otherBefore4 := splitAspects(result.before4)

@@ -9,8 +9,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // aclStep adds or removes ACLs with kafka-acls.sh.
@@ -116,8 +118,40 @@ func (g ACLGrant) steps() (steps []Step) {
 			Undo:    "remove those of the ACLs that the principal did not have before",
 		}})
 	}
+	return g.declaredIn(steps)
+}
+
+// declaredIn lets the first of the steps that add the ACLs declare them all, so that the gate judges them before any is added.
+func (g ACLGrant) declaredIn(steps []Step) []Step {
+	if len(steps) > 0 {
+		steps[0] = grantingStep{steps[0], g}
+	}
 	return steps
 }
+
+type grantingStep struct {
+	step  Step
+	grant ACLGrant
+}
+
+func (s grantingStep) plan(m *flowModel) action {
+	a, g := m.plan(s.step), s.grant
+	authorizer, whyUnknown := g.Cluster.Authorizer()
+	aclsOf := authorizer.ByResource()
+	for i, op := range slices.Concat(g.Missing, g.Untested) {
+		// A resource on which a request has been denied is not open to everyone, even if its ACLs cannot be read.
+		isDenied := i < len(g.Missing) && !op.IsPrefix && op.Name != acl.Wildcard
+		facts := gate.Facts{IsOpenToEveryone: aclsOf(op).IsOpenToEveryone(op)}
+		if whyUnknown != nil && whyUnknown.Code != snapshot.ReasonNoAuthorizer && !isDenied {
+			facts.IsOpenToEveryone = tristate.Unknown
+		}
+		resource := gate.Object{Kind: gate.KindACL, Cluster: g.Cluster.Alias, Name: op.Name, IsPrefix: op.IsPrefix}
+		a.declare(gate.Effect{Action: gate.Grant, Object: resource, Field: op.Resource, Value: op.Operation}, facts)
+	}
+	return a
+}
+
+func (grantingStep) apply(*flowModel) {} // the model holds no ACLs
 
 // GrantACLsFixes is GrantOnClustersFixes for operations that one cluster is known to deny.
 func GrantACLsFixes(c *flow.Cluster, principal, text string, missing []access.Operation) []Fix {
@@ -140,7 +174,7 @@ func GrantOnClustersFixes(text string, all ...ACLGrant) []Fix {
 		}
 		aliases = append(aliases, g.Cluster.Alias)
 		byTool.Steps = append(byTool.Steps, g.steps()...)
-		byOperator.Steps = append(byOperator.Steps, kafkaUserSteps(user, rules)...)
+		byOperator.Steps = append(byOperator.Steps, g.declaredIn(kafkaUserSteps(user, rules))...)
 	}
 	byOperator.Text = "With the Strimzi User Operator on " + strings.Join(aliases, " and ") + ": add these ACLs to " +
 		"spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users."

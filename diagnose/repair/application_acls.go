@@ -19,15 +19,9 @@ func ApplicationACLsFix(c *flow.Cluster, gaps access.Gaps, text string) Fix {
 		fix.Text += " These need your own decision, and no command grants them: " + DescribeGaps(byHand) + "."
 	}
 	plain := gaps.Where(func(g access.Gap) bool { return g.Caution == "" })
-	authorizer, _ := c.Authorizer()
-	aclsOf := authorizer.ByResource()
-	if slices.ContainsFunc(plain, func(g access.Gap) bool { return aclsOf(g.Operation).MayAllowEveryone(g.Operation) }) {
-		fix.Text += fmt.Sprintf(" First look up %s on %q, whose value the brokers do not show. If it is true, everyone may use "+
-			"a resource that has no ACLs, and its first ACL locks all other principals out.", access.KeyAllowIfNoACL, c.Alias)
-		fix.Steps = []Step{ManualStep{Text: "make sure that " + access.KeyAllowIfNoACL + " is false on " + c.Alias, Undo: "none"}}
-	}
 	for _, own := range plain.ByPrincipal() {
-		fix.Steps = append(fix.Steps, grantSteps(c, own)...)
+		grant := ACLGrant{Cluster: c, Principal: own[0].Principal, Missing: operationsOf(own)}
+		fix.Steps = append(fix.Steps, grant.declaredIn(grantSteps(c, own))...)
 	}
 	return fix
 }
@@ -50,12 +44,13 @@ func grantSteps(c *flow.Cluster, own access.Gaps) (steps []Step) {
 	return steps
 }
 
-func grantsOf(gaps access.Gaps) []acl.Grant {
-	var operations []access.Operation
+func grantsOf(gaps access.Gaps) []acl.Grant { return grants(operationsOf(gaps)) }
+
+func operationsOf(gaps access.Gaps) (operations []access.Operation) {
 	for _, g := range gaps {
 		operations = append(operations, g.Operation)
 	}
-	return grants(operations)
+	return operations
 }
 
 var cautionTexts = map[access.Caution]string{

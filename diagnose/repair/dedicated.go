@@ -139,7 +139,7 @@ func (s loadSettingsStep) plan(m *flowModel) action {
 		return action{}
 	}
 	change, changed := m.model.unloaded, m.model.unloadedFlow
-	a := RestartStep(flow.SourceAndCheckpointConnectors).plan(changed)
+	a := changed.plan(RestartStep(flow.SourceAndCheckpointConnectors))
 	isInConfigTopic := change.connector != flow.WorkerComponent && change.name != keyEnabled
 	if !s.isLast && isInConfigTopic {
 		a.instructions = append(a.instructions, finding.FixStep{

@@ -64,6 +64,8 @@ type JudgedStep struct {
 	Doubt Doubt
 }
 
+func (s JudgedStep) plan(m *flowModel) action { return m.plan(s.Step) }
+
 func (s JudgedStep) doubts(f *flow.Flow) []Doubt { return append(doubtsAbout(s.Step, f), s.Doubt) }
 
 // Duplicates cannot be taken back, so a file does not vouch for the running connector here.

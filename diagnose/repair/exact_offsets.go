@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 // SetExactOffsetsSteps returns the mm2doctor translate steps that find and commit exact target offsets. It skips groups with members on the target.
@@ -37,6 +38,14 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 		apply = fmt.Sprintf("apply the plan while the consumers of %s are stopped on %s, then start them again",
 			flow.JoinTruncated(running, 3), f.Source)
 	}
+	change := gate.Set
+	if slices.Contains(flags, "--allow-rewind") {
+		change = gate.Rewind
+	}
+	effects := slices.Concat(
+		OnGroups(change, f.Target, distinct(rows, groupOfRow)...),
+		OnGroups(gate.Stop, f.Source, running...),
+		OnGroups(gate.Start, f.Source, running...))
 	return []Step{
 		ManualStep{Text: "review the plan; nothing is written", Command: strings.Join(commands, " &&\n")},
 		ManualStep{
@@ -44,6 +53,7 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 			Command:          strings.Join(commands, " --apply &&\n") + " --apply",
 			Undo:             "run mm2doctor translate rollback with the journal named in the output",
 			SetsExactOffsets: true,
+			Effects:          effects,
 		},
 	}
 }

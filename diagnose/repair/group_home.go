@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 // WithHomeFirst takes fixes that begin by stopping or rewinding groups on the target. If that may hit a group that has moved
@@ -19,7 +20,7 @@ func WithHomeFirst(rows []flow.GroupPartition, fixes []Fix) []Fix {
 	}
 	f, group := rows[i].Flow, rows[i].Group
 	fixes = slices.Insert(slices.Clone(fixes), 0, SettleHomeFix(f, group))
-	fixes[1].Text = fmt.Sprintf("This applies only if %s does not live on %s. %s", group, f.Target, fixes[1].Text)
+	fixes[1].If = gate.NotLivingOn(f.Target, group)
 	return fixes
 }
 

@@ -15,6 +15,8 @@ type model struct {
 	flows map[*flow.Flow]*flowModel
 	// changesDirection is set if the fix hands topics to the opposite flow, so that a reverted step would start a loop.
 	changesDirection bool
+	// followsHistory is set if the recorded moves call for the fix.
+	followsHistory bool
 
 	// unloaded is the last change to mm2.properties that a dedicated MirrorMaker 2 has not been restarted for, or nil.
 	unloaded     *settingChange

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 )
 
@@ -213,8 +214,11 @@ func (d mskConnect) start(connectors []string) action {
 // RecreateMSKConnectorStep returns a step that recreates a deleted connector from its saved description. difference is
 // added to the text, such as " and b as kafkaCluster".
 func RecreateMSKConnectorStep(f *flow.Flow, connector, difference string) ManualStep {
-	return ManualStep{Text: "recreate " + f.ConnectorName(connector) + " with the settings in " +
-		backupFile(f, connector) + difference + " (aws kafkaconnect create-connector)"}
+	return ManualStep{
+		Text: "recreate " + f.ConnectorName(connector) + " with the settings in " +
+			backupFile(f, connector) + difference + " (aws kafkaconnect create-connector)",
+		Effects: OnConnectors(gate.Start, f, connector),
+	}
 }
 
 func (d mskConnect) upgrade(to mm2.Version) finding.FixStep {

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 )
 
@@ -17,6 +18,10 @@ type Fix struct {
 	Steps  []Step
 	WaitMs int64 // milliseconds until the fix takes effect
 
+	// If is what the operator must confirm for the fix to be right. The gate adds the conditions that the effects need.
+	If gate.Condition
+	// Effects are the changes that Text asks for, and that no step makes.
+	Effects []gate.Effect
 	// Parts are the parts of Text that a screen lays out separately.
 	Parts finding.FixTextParts
 	// LogToSearch is the class of a connector, if Text asks the user to look for the cause in that connector's log.
@@ -70,7 +75,8 @@ func withUndoCommand(instruction finding.FixStep, undo shell.Statement) finding.
 }
 
 // ManualStep is a step that the model cannot follow: a person carries it out, or its command only reads, or it calls a
-// tool for which there is no typed step. It is the same in every deployment mode.
+// tool for which there is no typed step. It is the same in every deployment mode. If it deletes, starts, stops or rewinds
+// something, it declares that in Effects.
 type ManualStep finding.FixStep
 
 func (s ManualStep) plan(*flowModel) action {
@@ -87,7 +93,7 @@ type stepOnFlow struct {
 
 func (s stepOnFlow) plan(m *flowModel) action {
 	other := m.model.of(s.flow)
-	return other.resolve(s.step).plan(other)
+	return other.plan(s.step)
 }
 
 func (s stepOnFlow) apply(m *flowModel) {
@@ -103,7 +109,7 @@ type guardedStep struct {
 }
 
 func (s guardedStep) plan(m *flowModel) action {
-	a := m.resolve(s.step).plan(m)
+	a := m.plan(s.step)
 	for i := range a.instructions {
 		a.instructions[i].Program = guard(s.requires, a.instructions[i].Program)
 	}
@@ -119,7 +125,7 @@ type titledStep struct {
 }
 
 func (s titledStep) plan(m *flowModel) action {
-	a := m.resolve(s.step).plan(m)
+	a := m.plan(s.step)
 	if len(a.instructions) == 1 {
 		a.instructions[0].Text = s.title
 		return a
@@ -141,7 +147,7 @@ type stepWithRiskyUndo struct {
 }
 
 func (s stepWithRiskyUndo) plan(m *flowModel) action {
-	a := m.resolve(s.step).plan(m)
+	a := m.plan(s.step)
 	for i := range a.instructions {
 		a.instructions[i].Undo += s.caveat
 		a.instructions[i].Warning = s.warning

@@ -38,6 +38,7 @@ func joinInstructions(run []finding.FixStep) finding.FixStep {
 	for i, part := range run {
 		program = append(program, shell.Say(fmt.Sprintf("%d of %d: %s", i+1, len(run), part.Text)), part.Program)
 		undo = append(undo, part.UndoProgram)
+		joined.Effects, joined.OnlyIf = append(joined.Effects, part.Effects...), joined.OnlyIf.With(part.OnlyIf...)
 		joined.Destructive = joined.Destructive || part.Destructive
 		if part.HasUndo() && part.UndoProgram == nil {
 			manualUndos = append(manualUndos, part.Undo)

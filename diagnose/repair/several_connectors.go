@@ -21,6 +21,7 @@ type splittable interface {
 
 // resolve returns the step that does the work of step on this flow.
 func (m *flowModel) resolve(step Step) Step {
+	step, _ = m.withoutMissingConnectors(step)
 	if s, isSplittable := step.(splittable); isSplittable && m.Flow != nil && m.HasSeveralConnectors() {
 		return s.split(m)
 	}
@@ -41,7 +42,7 @@ type independentSteps []Step
 func (s independentSteps) plan(m *flowModel) (all action) {
 	var warnings, notes []string
 	for _, step := range s {
-		a := m.resolve(step).plan(m)
+		a := m.plan(step)
 		all.instructions, all.objection = append(all.instructions, a.instructions...), cmp.Or(all.objection, a.objection)
 		warnings, notes = appendSentence(warnings, a.warning), appendSentence(notes, a.note)
 	}
@@ -151,6 +152,7 @@ func RestartSourceConnectorsStep(f *flow.Flow, partitions []flow.GroupPartition)
 
 // allStopped returns the conditions under which every connector of the classes is stopped.
 func (m *flowModel) allStopped(classes []string) (conditions []condition) {
+	classes = slices.DeleteFunc(slices.Clone(classes), m.hasNeverHad)
 	if !m.HasSeveralConnectors() {
 		return m.deployment.stopped(classes)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 type (
@@ -103,7 +104,8 @@ func WrapInStopAndStart(connectors []string, steps ...Step) []Step {
 func StartMM2Fix(f *flow.Flow) []Fix {
 	_, why := activity.Liveness(f)
 	if activity.HaveWorkersLeft(f) { // no REST API would answer a restart
-		return MM2Fix("Start MirrorMaker 2's workers again, unless they are already starting.", RestartToFirstCommitMs(f))
+		const text = "Start MirrorMaker 2's workers again, unless they are already starting."
+		return []Fix{{Text: text, WaitMs: RestartToFirstCommitMs(f), Effects: OnFlow(gate.Start, f)}}
 	}
 	text := "Start " + DeploymentPhrasesFor(f).WhatToRestart + " again, unless it is already starting: " + why + "."
 	var start Step = RestartStep{flow.CheckpointConnectorClass}

@@ -18,7 +18,7 @@ import (
 // worker is corrected, and no topic filter excludes heartbeats. It returns no step if no topic is nested or can
 // become so. The source connector must be stopped.
 func DeleteNestedTopicsSteps(f *flow.Flow) []Step {
-	prefix := strings.TrimSuffix(f.TargetTopicName(mm2.HeartbeatsTopic), mm2.HeartbeatsTopic)
+	prefix := heartbeatsPrefix(f)
 	isOwnReplica := func(t snapshot.Topic) bool {
 		origin, hasPrefix := strings.CutPrefix(t.Name, prefix)
 		return hasPrefix && f.Src.Topic(origin) != nil

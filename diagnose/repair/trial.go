@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -20,23 +21,45 @@ type Linter func([]snapshot.Flow) []finding.Finding
 // has none. lint may be nil.
 func RenderFixes(f *flow.Flow, lint Linter, fixes []Fix) []finding.Fix {
 	var out []finding.Fix
-	for _, fix := range fixes {
+	isForMovedProduction := func(fix Fix) bool { return fix.If.Kind == gate.ProductionMoved }
+	for i, fix := range fixes {
 		t := newTrial(cmp.Or(fix.Flow, f), fix.Mode)
 		t.lint = lint
-		out = append(out, t.render(fix))
+		rendered := t.render(fix)
+		if i == 0 && slices.ContainsFunc(t.conditions, gate.Condition.IsAboutProduction) {
+			askForProduction(&rendered, t.main.Flow, slices.ContainsFunc(fixes, isForMovedProduction))
+		}
+		out = append(out, rendered)
 	}
 	return out
+}
+
+// RenderFixOfMove renders a fix that the recorded moves call for. They have settled which side is production.
+func RenderFixOfMove(f *flow.Flow, fix Fix) finding.Fix {
+	t := newTrial(cmp.Or(fix.Flow, f), fix.Mode)
+	t.main.model.followsHistory = true
+	return t.render(fix)
 }
 
 // RenderSteps renders steps that are only a part of a procedure. Whether the connectors are stopped depends on the rest,
 // so only the commands check that. Any other objection is printed in place of the steps.
 func RenderSteps(f *flow.Flow, steps ...Step) []finding.FixStep {
+	return newTrial(f, "").renderPart(steps)
+}
+
+// RenderStepsOfMove is RenderSteps for steps that the recorded moves call for.
+func RenderStepsOfMove(f *flow.Flow, steps ...Step) []finding.FixStep {
 	t := newTrial(f, "")
+	t.main.model.followsHistory = true
+	return t.renderPart(steps)
+}
+
+func (t *trial) renderPart(steps []Step) []finding.FixStep {
 	t.isPartial = true
 	if objection := t.run(steps); objection != nil {
 		return []finding.FixStep{{Text: objection.text}}
 	}
-	return joinSeries(t.instructions, t.series)
+	return withConditionsInTitles(joinSeries(t.instructions, t.series))
 }
 
 // trial applies the steps of one fix to the model, and collects what to print.
@@ -50,6 +73,7 @@ type trial struct {
 	instructions    []finding.FixStep
 	series          []string // of each instruction
 	warnings, notes []string
+	conditions      gate.Conditions // of the whole fix
 }
 
 func newTrial(f *flow.Flow, mode mm2.DeploymentMode) *trial {
@@ -65,9 +89,12 @@ func (t *trial) render(fix Fix) finding.Fix {
 	mode := cmp.Or(fix.Mode, DeploymentMode(f))
 	steps, caution := withConfirmation(f, fix.Steps)
 	t.warnings = appendSentence(t.warnings, caution)
-	if objection := t.run(steps); objection != nil {
+	t.conditions = t.conditions.With(fix.If)
+	if objection := cmp.Or(t.judgeText(fix.Effects), t.run(steps), t.checkConditions()); objection != nil {
+		t.conditions = nil
 		return finding.Fix{Mode: mode, Text: objection.text}
 	}
+	t.askFirst()
 	if f != nil && (fix.RestartsSourceTasks || t.main.hasRestartedSourceTasks()) {
 		t.warnings = appendSentence(t.warnings, RestartWarning(f))
 	}
@@ -91,14 +118,14 @@ func (t *trial) render(fix Fix) finding.Fix {
 
 // describe returns the text of the fix, between what the trial has found.
 func (t *trial) describe(text string) string {
-	return strings.Join(slices.Concat(t.warnings, []string{text}, t.notes), " ")
+	return strings.Join(slices.Concat(prefaces(t.conditions), t.warnings, []string{text}, t.notes), " ")
 }
 
 // run takes the steps in order. It returns the reason why the fix must not be printed, if there is one.
 func (t *trial) run(steps []Step) *objection {
 	if t.main.Flow == nil || t.isPartial {
 		for _, step := range t.withRestarts(steps) {
-			a := t.main.resolve(step).plan(t.main)
+			a := t.main.plan(step)
 			if a.objection != nil && !a.objection.lacksStop {
 				return a.objection
 			}
@@ -108,7 +135,7 @@ func (t *trial) run(steps []Step) *objection {
 	}
 	before := t.main.replicationNow()
 	for _, step := range t.withRestarts(t.settingsBeforeRemoval(steps)) {
-		a := t.main.resolve(step).plan(t.main)
+		a := t.main.plan(step)
 		if a.objection != nil {
 			return a.objection
 		}
@@ -136,6 +163,7 @@ func (t *trial) take(step Step, a action) {
 		instruction.UndoCommand = cmp.Or(shell.Inline(instruction.UndoProgram), instruction.UndoCommand)
 		t.instructions = append(t.instructions, instruction)
 		t.series = append(t.series, a.series)
+		t.conditions = t.conditions.With(instruction.OnlyIf...)
 		for _, alias := range shell.AdministeredClusters(instruction.Command) {
 			t.notes = appendSentence(t.notes, "Put an administrator's client properties in "+shell.AdminFile(alias)+".")
 		}

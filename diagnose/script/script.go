@@ -118,6 +118,9 @@ func forwardStep(number int, step finding.FixStep) shell.Step {
 	if step.Destructive {
 		out.Program = shell.Sequence{shell.Confirm{"This step destroys data."}, out.Program}
 	}
+	for _, condition := range step.OnlyIf {
+		out.Program = shell.Sequence{shell.Confirm{fmt.Sprintf("Go on only if %s.", condition)}, out.Program}
+	}
 	return out
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 )
 
@@ -66,6 +67,10 @@ type FixStep struct {
 	GoOnIf string `json:"-"`
 	// SetsExactOffsets is set if the step commits offsets beyond the checkpoints, which may take the records to confirm.
 	SetsExactOffsets bool `json:"-"`
+	// Effects are what the step changes. A step that is printed as several has them on the first.
+	Effects []gate.Effect `json:"-"`
+	// OnlyIf is what the operator must confirm before this step and the later ones. The text of the fix or of the step says so too.
+	OnlyIf gate.Conditions `json:"-"`
 }
 
 // UndoNotNeeded is the FixStep.Undo of a step that leaves nothing changed, such as a restart.

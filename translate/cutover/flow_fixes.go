@@ -27,7 +27,7 @@ func taskFix(t history.Task, f *flow.Flow) finding.Fix {
 		return fix
 	case history.TaskRemoveReturnFlow:
 		if !f.RunsOnConnect() { // the process runs the other flow too
-			return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.DisableFlowStep())}
+			return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderStepsOfMove(f, repair.DisableFlowStep())}
 		}
 		fix := stopFix(f)
 		fix.Reminders = repair.LeftoverReminders(f)
@@ -62,7 +62,7 @@ const AwaitRestartAdvice = "The file has the settings, but MirrorMaker 2 does no
 	"started it, wait: that can take a few minutes. Otherwise start or restart it."
 
 func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
-	rendered := repair.RenderFixes(f, nil, []repair.Fix{fix})[0]
+	rendered := repair.RenderFixOfMove(f, fix)
 	if edits, isOneRestart := repair.EditsBeforeRestart(rendered); isOneRestart && len(edits) == 0 {
 		rendered.Text = AwaitRestartAdvice
 		rendered.Steps[0].Text += ", unless it is starting"
@@ -72,7 +72,7 @@ func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
 
 // stopFix returns the instructions for stopping a flow's connectors. In dedicated mode, they end the process.
 func stopFix(f *flow.Flow) finding.Fix {
-	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopTasksStep(connectorsOf(f)))}
+	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderStepsOfMove(f, repair.StopTasksStep(connectorsOf(f)))}
 }
 
 // connectorsOf returns the classes of the connectors with which a flow may write to its target.
@@ -95,7 +95,7 @@ func resumeFix(f *flow.Flow) finding.Fix {
 	if len(steps) == 0 {
 		steps = append(steps, repair.StartStep(flow.SourceAndCheckpointConnectors))
 	}
-	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, steps...)}
+	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderStepsOfMove(f, steps...)}
 }
 
 // oldCheckpointTaskWarning returns a sentence to append to the advice to stop a flow before offsets are lowered. It is empty in

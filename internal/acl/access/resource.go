@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // ByResource returns a function that narrows the authorizer to the ACLs that match an operation's resource. For that
@@ -37,7 +38,19 @@ func (authorizer Authorizer) ACLs() []snapshot.Acl { return authorizer.rules }
 // MayAllowEveryone reports whether the operation may be allowed although no ACL grants it. That is the case if no ACL
 // matches its resource, so that allow.everyone.if.no.acl.found decides, and the brokers hide the value of that setting.
 func (authorizer Authorizer) MayAllowEveryone(r Operation) bool {
-	return authorizer.hidesAllowIfNoACL && !slices.ContainsFunc(authorizer.rules, func(a snapshot.Acl) bool { return matchesResource(a, r) })
+	return authorizer.IsOpenToEveryone(r) == tristate.Unknown
+}
+
+// IsOpenToEveryone says whether allow.everyone.if.no.acl.found lets all principals use the operation's resource. Its first ACL
+// ends that. For a prefix or the wildcard, the answer is about the names that no ACL matches yet.
+func (authorizer Authorizer) IsOpenToEveryone(r Operation) tristate.Value {
+	switch {
+	case slices.ContainsFunc(authorizer.rules, func(a snapshot.Acl) bool { return matchesResource(a, r) }):
+		return tristate.No
+	case authorizer.hidesAllowIfNoACL:
+		return tristate.Unknown
+	}
+	return tristate.Of(authorizer.allowIfNoACL)
 }
 
 // DependsOnHost reports whether the decision depends on the client's host, because a matching ACL applies to one host

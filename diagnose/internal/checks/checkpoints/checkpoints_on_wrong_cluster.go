@@ -218,6 +218,7 @@ func (p misplacedWorker) Fixes(check.MergedFinding) []repair.Fix {
 				f.Source, flow.JoinTruncated(replicas, 5)),
 			Destructive: true,
 			Undo:        "none: the records remain in the original topics",
+			Effects:     repair.DeletionOfTopics(f.Src, replicas...),
 		})
 	}
 	return []repair.Fix{fix}

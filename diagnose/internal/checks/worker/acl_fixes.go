@@ -70,7 +70,7 @@ func mayHaveLostSyncs(row flow.GroupPartition) bool {
 // add removes only the DENY ACLs that the finding names. Any other may be meant to keep a topic from being replicated.
 func (c *aclChanges) add(r refusal, shortfall walk.Shortfall) {
 	principal := cmp.Or(r.principal, unknownPrincipal)
-	authorizer, whyUnknown := r.cluster.Authorizer()
+	authorizer, _ := r.cluster.Authorizer()
 	toAllow, removals := repair.PlanACLChanges(r.cluster, authorizer.ByResource(), principal, r.denied, true)
 	alsoToAllow, _ := repair.PlanACLChanges(r.cluster, authorizer.ByResource(), principal, shortfall.Denied, true)
 	c.aliases, c.removals = append(c.aliases, r.cluster.Alias), append(c.removals, removals...)
@@ -88,10 +88,8 @@ func (c *aclChanges) add(r refusal, shortfall walk.Shortfall) {
 		c.restart = flow.SourceAndCheckpointConnectors
 	}
 
-	mayLockOut := whyUnknown != nil && len(shortfall.Untested) > 0 || slices.ContainsFunc(all, authorizer.MayAllowEveryone)
 	c.noteIf(r.principal == "", "PRINCIPAL is the name that MirrorMaker 2 authenticates as.")
 	c.noteIf(len(removals) > 0, "A DENY ACL overrides every ALLOW ACL and must be removed.")
-	c.noteIf(mayLockOut, "First check that "+access.KeyAllowIfNoACL+" is false: otherwise the first ACL of a resource locks all others out.")
 	c.noteIf(shortfall.MayLackACLSync, "Alter on the cluster is left out: only sync.topic.acls.enabled needs it.")
 }
 
