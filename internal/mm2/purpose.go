@@ -4,6 +4,9 @@ package mm2
 type Purpose struct {
 	Kind  PurposeKind
 	Basis PurposeBasis
+	// NoOffsetsBy says why no group is expected to resume along the flow, and is ByDefault if groups are. It is the Basis of a
+	// flow that replicates only records, and stays so while that flow is being left.
+	NoOffsetsBy PurposeBasis
 }
 
 // PurposeKind says what a flow must do to be healthy.
@@ -18,6 +21,11 @@ const (
 	BeingLeft
 )
 
+// String returns the word that reports have, and by which .mm2doctor.yaml declares the first two kinds.
+func (k PurposeKind) String() string {
+	return [...]string{Standby: "standby", RecordsOnly: "records", BeingLeft: "being-left"}[k]
+}
+
 // PurposeBasis says from what a purpose is known.
 type PurposeBasis int
 
@@ -27,21 +35,87 @@ const (
 	ByHistory                         // the moves that cutover has recorded
 	BySettings                        // checkpoints and group offset sync are both set to false
 	ByReturnFlow                      // it brings records back for a failback, which translates the offsets itself
-	ByClusters                        // where consumers and producers are seen to work
+	ByClusters                        // where consumers and producers appear to work
 )
+
+func (b PurposeBasis) String() string {
+	return [...]string{
+		ByDefault: "default", ByDeclaration: "declaration", ByHistory: "history", BySettings: "settings",
+		ByReturnFlow: "return-flow", ByClusters: "clusters",
+	}[b]
+}
+
+// DeclaredPurposes has the operator's word by the name of each flow, such as "a->b", or under AllFlows.
+type DeclaredPurposes map[string]PurposeKind
+
+// AllFlows is the key of the declaration that applies to each flow without one of its own.
+const AllFlows = "*"
+
+// Of returns the purpose that is declared for a flow, or nil.
+func (d DeclaredPurposes) Of(flow string) *PurposeKind {
+	for _, key := range []string{flow, AllFlows} {
+		if kind, isDeclared := d[key]; isDeclared {
+			return &kind
+		}
+	}
+	return nil
+}
 
 // PurposeEvidence is what a command knows about a flow's purpose. A fact that it cannot know is false.
 type PurposeEvidence struct {
-	Declared    PurposeKind
-	HasDeclared bool
+	Declared *PurposeKind // nil if nothing is
+
+	// HasRecordedFailover is set if the history has groups whose last move was a failover along the flow.
+	HasRecordedFailover bool
+	// AppearsLeft is set if production seems to have gone to the target, although no failover is recorded.
+	AppearsLeft bool
+
+	IsReturnFlow bool
+	// AreOffsetsSwitchedOff is set if emit.checkpoints.enabled and sync.group.offsets.enabled are both given as false. A missing
+	// checkpoint connector or a default is no evidence: either is forgotten more often than it is meant.
+	AreOffsetsSwitchedOff bool
+	// HaveAllGroupsMoved is set if the source has had groups, and each now lives on the target.
+	HaveAllGroupsMoved bool
 }
 
-// PurposeOf decides the purpose for all commands.
+// PurposeOf decides the purpose for all commands. A move outdates a declaration: whoever has failed over in an emergency has
+// not edited it, and must not be told to start the old flow.
 func PurposeOf(e PurposeEvidence) Purpose {
-	if e.HasDeclared {
-		return Purpose{e.Declared, ByDeclaration}
+	p := e.purposeAtWork()
+	switch {
+	case e.HasRecordedFailover:
+		p.Kind, p.Basis = BeingLeft, ByHistory
+	case e.AppearsLeft:
+		p.Kind, p.Basis = BeingLeft, ByClusters
+	}
+	return p
+}
+
+// purposeAtWork is the purpose of a flow that is not being left. A return flow exists only for a failback, so a declaration
+// for the flow's ordinary life does not apply to it.
+func (e PurposeEvidence) purposeAtWork() Purpose {
+	recordsOnly := func(basis PurposeBasis) Purpose { return Purpose{Kind: RecordsOnly, Basis: basis, NoOffsetsBy: basis} }
+	switch {
+	case e.Declared != nil && *e.Declared == RecordsOnly:
+		return recordsOnly(ByDeclaration)
+	case e.IsReturnFlow:
+		return recordsOnly(ByReturnFlow)
+	case e.Declared != nil:
+		return Purpose{Kind: Standby, Basis: ByDeclaration}
+	case e.AreOffsetsSwitchedOff:
+		return recordsOnly(BySettings)
+	case e.HaveAllGroupsMoved:
+		return recordsOnly(ByClusters)
 	}
 	return Purpose{}
+}
+
+// NeedsOffsets reports whether groups are expected to resume along the flow.
+func (p Purpose) NeedsOffsets() bool { return p.NoOffsetsBy == ByDefault }
+
+// IsOptedOutOfOffsets reports whether the operator has said that the flow is for records alone, in either file.
+func (p Purpose) IsOptedOutOfOffsets() bool {
+	return p.NoOffsetsBy == ByDeclaration || p.NoOffsetsBy == BySettings
 }
 
 // IsInferred reports whether only the clusters suggest the purpose. A crashed standby with a test consumer looks much like

@@ -12,13 +12,16 @@ import (
 )
 
 func (o *Config) selectionFlags(inputs *input.LoadedFiles) snapshot.SelectionFlags {
-	return snapshot.SelectionFlags{Flows: inputs.Flows, Groups: o.Groups, Topics: o.Topics, MaxDuplicates: o.MaxDuplicates, Homes: o.Homes}
+	return snapshot.SelectionFlags{
+		Flows: inputs.Flows, Groups: o.Groups, Topics: o.Topics, MaxDuplicates: o.MaxDuplicates,
+		Homes: o.Homes, Purposes: o.Purposes,
+	}
 }
 
 // applyScopeFlags returns a copy of the loaded snapshot with --flow, --group, --topic, --max-duplicates and --mm2-version applied.
 func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot, error) {
 	s := *inputs.Snapshot
-	s.Scope.Homes = o.Homes
+	s.Scope.Homes, s.Scope.Purposes = o.Homes, o.Purposes
 	if len(o.Groups) > 0 {
 		s.Scope.Groups = o.Groups
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
@@ -53,7 +54,8 @@ type Config struct {
 
 	Dial wire.DialFunc // opens the connections to brokers that are not reached through Kubernetes; default: plain TCP
 
-	Homes snapshot.DeclaredHomes
+	Homes    snapshot.DeclaredHomes
+	Purposes mm2.DeclaredPurposes
 
 	Linter   Linter            // may be nil
 	Tool     string            // mm2doctor's name and version, recorded in each snapshot

@@ -22,6 +22,7 @@ type Settings struct {
 	MinSeverity       finding.Severity // less severe findings are not shown; 0 if unset
 	Expect            Expectations
 	Homes             snapshot.DeclaredHomes
+	Purposes          mm2.DeclaredPurposes
 	StateFile         string // relative to the directory of File; empty if unset
 	Deployment        Deployment
 	// Warnings describes content of the `expect` section that was ignored. For backward compatibility, that is not an error.
@@ -67,6 +68,8 @@ func Parse(name string, b []byte) (*Settings, error) {
 				}
 			case "homes":
 				err = p.parseHomes(s, f.Value)
+			case "purpose":
+				err = p.parsePurposes(s, f)
 			case "inputs", "clients", "waves", "namespace", "context":
 				err = p.parseDeploymentKey(&s.Deployment, f)
 			case "expect":
@@ -86,7 +89,7 @@ func Parse(name string, b []byte) (*Settings, error) {
 }
 
 func adviceForUnknownKey(typed string) string {
-	keys := []string{"inputs", "clients", "waves", "namespace", "context", "state", "homes", "expect", "ignore", "severity", "minSeverity"}
+	keys := []string{"inputs", "clients", "waves", "namespace", "context", "state", "purpose", "homes", "expect", "ignore", "severity", "minSeverity"}
 	if near := finding.SimilarNames(keys, typed); len(near) > 0 {
 		return "did you mean " + near[0] + "?"
 	}

@@ -68,8 +68,9 @@ type SelectionFlags struct {
 	Topics []string `json:"topics,omitempty"`
 	// MaxDuplicates is the number of duplicates allowed by --max-duplicates. Zero selects the default.
 	MaxDuplicates int64 `json:"maxReread,omitempty"`
-	// Homes comes from the settings file of the run that judges the snapshot, so it is not stored.
-	Homes DeclaredHomes `json:"-"`
+	// Homes and Purposes come from the settings file of the run that judges the snapshot, so they are not stored.
+	Homes    DeclaredHomes        `json:"-"`
+	Purposes mm2.DeclaredPurposes `json:"-"`
 }
 
 // UnresolvedFlow describes a requested flow that could not be found. Code is a finding code, such as 5 for flow-not-found.

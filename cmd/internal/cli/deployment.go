@@ -70,7 +70,7 @@ func (o *CommonOptions) tolerateInvalidSettings(err error) error {
 }
 
 func (o *CommonOptions) applySettings(settings *settingsfile.Settings) error {
-	o.Homes = settings.Homes
+	o.Homes, o.Purposes = settings.Homes, settings.Purposes
 	o.configuredStateFile, o.implied.stateFileOrigin = pathInSettings(settings, settings.StateFile), settings.File
 	d := settings.Deployment
 	switch {

@@ -16,7 +16,7 @@ func (o *CommonOptions) Reopener() func(context.Context) (*session.Session, erro
 	opener.Quiet = true // progress lines would come between the lines of the log
 	return func(ctx context.Context) (*session.Session, error) {
 		if settings, err := ReadSettings(opener.Settings); err == nil && settings != nil { // the diagnosis reports invalid ones
-			opener.Homes = settings.Homes
+			opener.Homes, opener.Purposes = settings.Homes, settings.Purposes
 		}
 		s, err := opener.Connect(ctx)
 		if err == nil {

@@ -14,9 +14,11 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // SettingsFile is the default of --settings: the file that names a deployment, and has its accepted findings.
@@ -114,5 +116,11 @@ func (o *CommonOptions) noteUnknownAliases(s *session.Session) {
 	check("names a client file for", slices.Sorted(maps.Keys(o.ClientFiles)))
 	for _, home := range o.Homes {
 		check("declares a home on", home.Clusters)
+	}
+	for _, name := range slices.Sorted(maps.Keys(o.Purposes)) {
+		isNamed := func(f snapshot.Flow) bool { return f.Name() == name }
+		if name != mm2.AllFlows && !slices.ContainsFunc(s.AllFlows(), isNamed) {
+			o.Streams.Notef("%s declares a purpose for %q, but no such flow is enabled", o.SettingsPath(), name)
+		}
 	}
 }
