@@ -25,11 +25,23 @@ func (all *fileSet) severityOf(d draft) finding.Severity {
 	if !d.harmsOnlyOffsets {
 		return d.severity
 	}
-	needsOffsets := func(f *flow) bool { return !f.replicatesOnlyRecords() }
+	needsOffsets := func(f *flow) bool { return f.purpose().NeedsOffsets() }
 	if flows := all.runningFlowsAt(d.at); len(flows) > 0 && !slices.ContainsFunc(flows, needsOffsets) {
 		return finding.Info
 	}
 	return d.severity
+}
+
+// isUnwanted reports whether a finding is only about the group offsets of flows that are declared to replicate only records.
+func (all *fileSet) isUnwanted(d draft) bool {
+	if len(all.opts.Purposes) == 0 || !d.harmsOnlyOffsets && !finding.LintRuleOf(d.slug).Has(finding.OnlyOffsets) {
+		return false
+	}
+	flows := all.flowsByName[d.flow]
+	if len(flows) == 0 {
+		flows = all.runningFlowsAt(d.at)
+	}
+	return len(flows) > 0 && !slices.ContainsFunc(flows, func(f *flow) bool { return !f.isDeclaredForRecords() })
 }
 
 // runningFlowsAt returns the running flows that a line applies to: the one that it names, or else all in its file.

@@ -21,7 +21,8 @@ type Options struct {
 	VersionRange mm2.VersionRange
 	Expect       Expectations
 	// Moves is the history of cutover by the name of each flow, which Expect follows.
-	Moves map[string]*snapshot.RecordedMoves
+	Moves    map[string]*snapshot.RecordedMoves
+	Purposes mm2.DeclaredPurposes
 	// upgradesFrom is the release that runs now, if Version is the goal of an upgrade.
 	upgradesFrom mm2.Version
 }

@@ -95,6 +95,9 @@ func (d draft) key() findingKey {
 }
 
 func (r *report) addDraft(d draft) {
+	if r.files.isUnwanted(d) {
+		return
+	}
 	d.severity = r.files.severityOf(d)
 	index, isRepeated := r.seen[d.key()]
 	if !isRepeated {

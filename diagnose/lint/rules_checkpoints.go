@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -12,7 +11,10 @@ import (
 
 // findMissingCheckpointConnector reports a flow that replicates records but has nothing that translates offsets.
 func findMissingCheckpointConnector(f *flow) problems {
-	if f.HasComponent(conf.CheckpointConnector) || !f.HasComponent(conf.SourceConnector) || f.mayGetConnectorLater() || f.isReturnResource() {
+	if f.HasComponent(conf.CheckpointConnector) || !f.HasComponent(conf.SourceConnector) || f.mayGetConnectorLater() {
+		return nil
+	}
+	if f.purpose().NoOffsetsBy == mm2.ByReturnFlow { // cutover translates the offsets
 		return nil
 	}
 	found := problems{missingCheckpointConnector{f}}
@@ -20,13 +22,6 @@ func findMissingCheckpointConnector(f *flow) problems {
 		found = append(found, groupOffsetSyncUnsupported{f})
 	}
 	return found
-}
-
-// isReturnResource reports whether a failback has created the flow's resource. It needs no checkpoints, because cutover
-// translates the offsets.
-func (f *flow) isReturnResource() bool {
-	return f.StrimziMirror != nil && strings.HasSuffix(f.StrimziMirror.Name, mm2.ReturnName("")) &&
-		f.setting(conf.SourceConnector, mm2.KeyGroups).IsDefault()
 }
 
 // mayGetConnectorLater reports whether a template or a Kustomize overlay may add a connector that the files do not
@@ -83,7 +78,7 @@ func findDisabledCheckpoints(f *flow) problems {
 	return problems{disabledCheckpoints{
 		flow:         f,
 		reverseSyncs: f.reverseSyncsGroupOffsets(),
-		isDeliberate: f.replicatesOnlyRecords(),
+		isDeliberate: f.purpose().NoOffsetsBy == mm2.BySettings,
 	}}
 }
 
@@ -93,14 +88,11 @@ type disabledCheckpoints struct {
 	isDeliberate bool // group offset sync is explicitly disabled too
 }
 
-// observedRecordsOnly marks the finding about a flow that is declared to replicate only records.
-const observedRecordsOnly = "recordsOnly"
-
 func (p disabledCheckpoints) describe() draft {
 	emit := p.flow.emitCheckpoints()
 	d := draft{slug: slugs.CheckpointsDisabled, severity: finding.Error, at: emit.location(), flow: p.flow.Name()}
 	if p.isDeliberate {
-		d.observed = property(observedRecordsOnly, "true")
+		d.observed = property("recordsOnly", "true")
 	}
 	if p.reverseSyncs {
 		d.severity = finding.Info

@@ -21,7 +21,7 @@ func findDisabledGroupOffsetSync(f *flow) problems {
 	case !f.isGroupOffsetSyncKnownOff():
 		return nil
 	}
-	if f.replicatesOnlyRecords() {
+	if f.purpose().NoOffsetsBy == mm2.BySettings {
 		return nil // findDisabledCheckpoints reports this decision once
 	}
 	// Of two opposite flows only one should sync, because syncing both ways can rewind groups (KAFKA-18995).
@@ -33,12 +33,6 @@ func findDisabledGroupOffsetSync(f *flow) problems {
 		}
 	}
 	return problems{p}
-}
-
-// replicatesOnlyRecords reports whether the files disable both checkpoints and group offset sync explicitly.
-func (f *flow) replicatesOnlyRecords() bool {
-	sync := f.groupOffsetSync()
-	return f.emitCheckpoints().isOff() && sync.isGiven() && sync.isOff()
 }
 
 func (f *flow) isGroupOffsetSyncKnownOff() bool {
@@ -103,7 +97,7 @@ func (p disabledGroupOffsetSync) fixes() []remedy {
 	switch {
 	case f.selectsNoGroups() && !p.reverseSyncs:
 		return f.setup.textOnlyFix("If consumers will fail over, list their groups in %s and set %s = true. %s",
-			f.groupFilter().include.writtenKey(), sync.writtenKey(), f.recordsOnlyAdvice())
+			f.groupFilter().include.writtenKey(), sync.writtenKey(), finding.RecordsOnlyAdvice(f.Name()))
 	case p.reverse == nil && sync.IsDefault():
 		return f.orRecordsOnly(sync.addFix("true"))
 	case p.reverse == nil:
@@ -124,21 +118,10 @@ func (f *flow) selectsNoGroups() bool {
 	return !include.IsDefault() && isEmptyList(include.Value)
 }
 
-// recordsOnlyAdvice says how to declare that a flow replicates only records, in the same words as diagnose.
-func (f *flow) recordsOnlyAdvice() string {
-	switch {
-	case !f.HasComponent(conf.CheckpointConnector):
-		return finding.RecordsOnlyAdvice(f.Name(), slugs.CheckpointConnectorMissing)
-	case f.emitCheckpoints().isOff():
-		return finding.RecordsOnlyAdvice(f.Name(), slugs.CheckpointsDisabled)
-	}
-	return finding.RecordsOnlyAdvice(f.Name())
-}
-
 // orRecordsOnly adds the advice for a flow that needs no offsets. In mm2.properties, two settings declare the same. From
 // 3.9.0 on, Connect rejects a checkpoint connector without checkpoints (KIP-1031), which only connect-mirror-maker tolerates.
 func (f *flow) orRecordsOnly(fix []remedy) []remedy {
-	fix[0].text = sentence(fix[0].text) + " " + f.recordsOnlyAdvice()
+	fix[0].text = sentence(fix[0].text) + " " + finding.RecordsOnlyAdvice(f.Name())
 	if f.setup.mode != mm2.ModeDedicated {
 		return fix
 	}

@@ -87,7 +87,7 @@ const (
 // 3.4.1 (KAFKA-12468), a commit between two syncs is translated to just after the earlier one.
 func findSparseOffsetSyncs(f *flow) problems {
 	records, lag := f.intSetting(conf.SourceConnector, "offset.lag.max")
-	if !f.HasComponent(conf.SourceConnector) || !lag.isGiven() || records < highOffsetLagMax || f.replicatesOnlyRecords() {
+	if !f.HasComponent(conf.SourceConnector) || !lag.isGiven() || records < highOffsetLagMax || f.purpose().IsOptedOutOfOffsets() {
 		return nil
 	}
 	return problems{sparseOffsetSyncs{lag, records}}

@@ -12,7 +12,7 @@ import (
 
 // findSwitchedOffSource reports a flow of Connect or Strimzi whose source connector is defined, but does not run.
 func findSwitchedOffSource(f *flow) problems {
-	if f.setup.mode == mm2.ModeDedicated || !f.hasSourceConnector() || f.isMeantToRest() {
+	if f.setup.mode == mm2.ModeDedicated || !f.hasSourceConnector() || f.purpose().Kind == mm2.BeingLeft {
 		return nil
 	}
 	if f.isSourceDisabled() {
@@ -25,13 +25,6 @@ func findSwitchedOffSource(f *flow) problems {
 		return problems{haltedSource{state}}
 	}
 	return nil
-}
-
-// isMeantToRest reports whether a flow may stand still by plan, as one direction does after a cutover or a failback.
-func (f *flow) isMeantToRest() bool {
-	expect := f.expectations()
-	hasMoved := expect.moves.IsReturnFlow || len(expect.moves.OnTarget) > 0 || len(expect.moves.ProducedOnTarget) > 0
-	return hasMoved || !expect.MayApply() || slices.ContainsFunc(f.reverseFlows(), (*flow).runsSourceConnector)
 }
 
 func (f *flow) isSourceDisabled() bool {

@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -35,7 +34,7 @@ func ToSnapshotFindings(found []finding.Finding, suppressionOf func(*finding.Fin
 			Cause:             f.Cause,
 			Consequence:       f.Consequence,
 			Bugs:              f.Bugs,
-			SuppressionReason: cmp.Or(suppressionOf(f), declaredReason(f)),
+			SuppressionReason: suppressionOf(f),
 			Fixes:             toSnapshotFixes(f.Fixes),
 		})
 	}
@@ -51,14 +50,6 @@ func storedKind(f *finding.Finding) (finding.Code, finding.Slug) {
 		}
 	}
 	return f.Code, f.Slug
-}
-
-// declaredReason returns the reason for accepting a finding that only restates a decision in the settings, or "".
-func declaredReason(f *finding.Finding) string {
-	if len(f.Observed) > 0 && f.Observed[0].Name == observedRecordsOnly {
-		return "the flow replicates only records: checkpoints and group offset sync are both set to false"
-	}
-	return ""
 }
 
 func toSnapshotFixes(fixes []finding.Fix) (stored []snapshot.LintFix) {

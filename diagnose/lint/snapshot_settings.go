@@ -28,9 +28,6 @@ func RunOnSnapshot(flows []snapshot.Flow, v mm2.Version) []finding.Finding {
 	for _, f := range s.flows {
 		r.add(whenRunning(findDisabledRefresh)(f)...)
 		r.add(whenRunning(findLostDefaultExcludes)(f)...)
-		if f.replicatesOnlyRecords() {
-			r.add(whenRunning(findDisabledCheckpoints)(f)...)
-		}
 	}
 	for _, rule := range fileSetRules {
 		r.add(rule(all)...)

@@ -56,6 +56,8 @@ const (
 	// SuspectAsWarning lets diagnose name the setting beside an unexplained symptom even if the finding is only a
 	// warning. An error needs no such trait.
 	SuspectAsWarning
+	// OnlyOffsets marks a rule that concerns group offsets and never records. A flow that is declared for records has no such finding.
+	OnlyOffsets
 
 	noTraits LintTraits = 0
 )

@@ -116,6 +116,7 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 	}
 	if settings != nil {
 		opts.Expect = cli.Expectations(settings, o.streams.Err)
+		opts.Purposes = settings.Purposes
 		opts.Moves = cli.MovesForExpectations(settings, o.streams)
 	}
 	files, err := o.readInterruptibly(ctx)
