@@ -61,10 +61,17 @@ func (e *engine) linkCauses() {
 			t := c.rootCause()
 			t.effects = append(t.effects, c)
 			if isIntended := t.finding.Code == codes.DrillUnderWay; !isIntended { // a drill's age alone makes it an error
+				if t.isPossibleStop() && c.finding.Severity == finding.Error && !c.finding.IsInconclusive() {
+					t.finding.Kind = "" // its effect is a fault, whether or not MirrorMaker 2 is only restarting
+				}
 				t.finding.Severity = max(t.finding.Severity, c.finding.Severity)
 			}
 		}
 	}
+}
+
+func (c *candidate) isPossibleStop() bool {
+	return c.finding.Code == codes.SourceConnectorNotWorking && c.finding.Kind == finding.KindTransient && c.finding.Severity == finding.Warning
 }
 
 // explanationsInChecks proposes the first finding that causeRules allow as the cause of effect.

@@ -62,7 +62,7 @@ func (e *engine) run(checks []check.Check) {
 
 func (e *engine) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.FactKindSet) (found *candidate, why *snapshot.UnknownReason, skipped bool) {
 	isOfOtherReleases := c.Generations != 0 && s.Flow != nil && c.Generations&s.Flow.PossibleReleases().TranslationGenerations == 0
-	isPointless := e.isWhole && (isPointlessAfterMove(c, s.Flow) || isPointlessForLeftover(c, s) || isTooEarlyForFollow(c, s))
+	isPointless := e.isWhole && (isAgainstPurpose(c.Code, s.Flow) || isPointlessForLeftover(c, s) || isTooEarlyForFollow(c, s))
 	if isOfOtherReleases || isPointless || c.Applies != nil && !c.Applies(e.model, *s) {
 		return nil, nil, false
 	}

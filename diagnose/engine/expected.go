@@ -194,5 +194,7 @@ func (e *engine) addUnmetExpectation(code finding.Code, f *flow.Flow, p check.Pr
 	}
 	c := &check.Check{Code: code, Granularity: granularity, SplitBy: granularity}
 	fd := e.add(c, flow.CheckSubject{Flow: f, Group: subject.Group, Topic: subject.Topic}, p).finding
-	fd.Severity, fd.Kind = finding.Error, "expected"
+	fd.Severity, fd.Kind = finding.Error, kindExpected
 }
+
+const kindExpected = "expected"

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -14,27 +15,40 @@ import (
 
 // modelWithoutLeftoverMembers returns the model in which the groups that have failed over are empty on a source that has
 // just returned, as they will be when their sessions time out. It also returns a note for each flow with such groups.
-func modelWithoutLeftoverMembers(s *snapshot.Snapshot, readableSince int64) (*flow.Model, []finding.NotChecked) {
-	model := flow.NewModel(s)
+func modelWithoutLeftoverMembers(s *snapshot.Snapshot, o Options) (*flow.Model, []finding.NotChecked) {
+	model := newModel(s, o)
 	var notes []finding.NotChecked
 	for _, f := range model.AllFlows {
-		groups := residence.GroupsWithLeftoverMembers(f, readableSince)
+		groups := residence.GroupsWithLeftoverMembers(f, o.ReadableSince)
 		if len(groups) == 0 {
 			continue
+		}
+		since := "after the failover"
+		if residence.PurposeOf(f).IsInferred() {
+			since = "that are not seen to commit, and may have died with the cluster"
 		}
 		s = withEmptyGroups(s, f.Source, groups)
 		notes = append(notes, finding.NotChecked{
 			Check: codes.GroupActiveOnBoth.String(),
 			Flow:  f.Name(),
 			Count: len(groups),
-			Why: fmt.Sprintf("%s still lists members of %s after the failover. They are disregarded for one session timeout, "+
-				"so check again in a minute", f.Source, flow.JoinTruncated(groups, 3)),
+			Why: fmt.Sprintf("%s still lists members of %s %s. They are disregarded for one session timeout, "+
+				"so check again in a minute", f.Source, flow.JoinTruncated(groups, 3), since),
 		})
 	}
 	if len(notes) > 0 {
-		model = flow.NewModel(s)
+		model = newModel(s, o)
 	}
 	return model, notes
+}
+
+// isStopInQuestion reports whether a stopped flow gets the question which cluster is production. Waiting for its members to
+// expire would not answer that, and would delay the report of a crash.
+func isStopInQuestion(model *flow.Model) bool {
+	return slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool {
+		d := residence.DepartureOf(f)
+		return d != nil && !d.IsOrderly && (f.Retirement == nil || !f.Retirement.IsAccountedFor) && activity.MayBeStopped(f)
+	})
 }
 
 // withEmptyGroups takes sorted IDs. It copies what it changes, because whoever writes offsets must still see the members.

@@ -111,7 +111,7 @@ func (e *engine) relevantLintFindings() (relevant []*lintFinding) {
 		stored = lint.ToSnapshotFindings(found, func(*finding.Finding) string { return "" })
 	}
 	for _, original := range stored {
-		if original.Flow == "" || e.isFlowDiagnosed(original.Flow) {
+		if (original.Flow == "" || e.isFlowDiagnosed(original.Flow)) && !e.isUnwantedMistake(original) {
 			c := e.candidateFromLintFinding(original)
 			relevant = append(relevant, &lintFinding{original: original, candidate: c})
 		}

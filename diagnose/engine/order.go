@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 // urgency orders the findings of one severity. The most urgent comes first.
@@ -16,6 +17,7 @@ type urgency int
 const (
 	startsLoop     urgency = iota // fixing another finding before a replication loop could start the endless duplication
 	losesBrokers                  // most other findings follow from that
+	decidesAdvice                 // which cluster is production decides what the other findings mean
 	stopsFirstStep                // every later step waits for it
 	costsRecords                  // or is about replication or a connector, on which the other fixes depend
 	hasImpact
@@ -44,6 +46,8 @@ func (r *reported) urgency(hasLoss map[lossKey]bool) urgency {
 		return startsLoop
 	case r.Slug == slugs.ClusterPartlyDown:
 		return losesBrokers
+	case r.Code == codes.SourceConnectorNotWorking && r.flow() != nil && residence.IsBeingLeft(r.flow()):
+		return decidesAdvice
 	case r.stopsFirstStep && !r.IsInconclusive():
 		return stopsFirstStep
 	case r.IsLikely:

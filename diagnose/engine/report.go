@@ -21,7 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
+func buildReport(model *flow.Model, e *engine, topics []flow.NamePattern, o Options) *finding.Report {
 	r := &finding.Report{
 		SchemaVersion: 1,
 		Tool:          o.Tool,
@@ -69,7 +69,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		r.Stages = append(r.Stages, stages...)
 		r.Walks = append(r.Walks, describeWalk(f, r.Findings))
 		for n := range rows {
-			if row := rows[n].partition; row.Part >= 0 && residence.IsTopicExcludedOnPurpose(row) && !residence.IsReturnFlow(f) {
+			if row := rows[n].partition; row.Part >= 0 && residence.IsTopicExcludedOnPurpose(row) && !comesFromTarget(row) {
 				excludedTopics = append(excludedTopics, row.Topic)
 			}
 		}
@@ -89,10 +89,12 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	if len(r.Findings) > 0 && r.Findings[0].IsLikely {
 		r.NextCommand = &r.Findings[0].ConfirmCommands[0]
 	}
+	e.addRecordsOfFlows(r, topics)
+	describeReplication(r)
 	summarizeOutcomes(r, model.MaxDuplicates())
 	nameExclusions(r, excludedTopics, excludedGroups)
 	namePossibleLoss(model, r)
-	nameFlowRoles(model, &r.Summary)
+	nameFlowPurposes(model, r)
 	nameLimitsOfProtection(model, r)
 	nameUnintendedSettings(r)
 	nameInferredMoves(r)
@@ -106,6 +108,11 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	markIdleFlows(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r
+}
+
+// comesFromTarget reports whether a flow leaves a topic out because its records travel the other way.
+func comesFromTarget(row flow.GroupPartition) bool {
+	return !residence.JudgesOffsets(row.Flow) || activity.IsReplicatedBack(row.Flow, row.Topic) == tristate.Yes
 }
 
 const notCompared = "records were not compared"
@@ -262,8 +269,9 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 		out.CheckpointSeconds = f.CheckpointRound().Ms() / 1000
 		out.GroupSyncSeconds = f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, flow.DefaultCheckpointIntervalSeconds)
 	}
-	out.HasFailedOver = residence.HasRecordedFailover(f)
-	if f.Retirement == nil && out.Running != "no" && f.Src.IsListed() {
+	purpose := residence.PurposeOf(f)
+	out.Purpose = finding.PurposeInfo{Kind: purpose.Kind.String(), Basis: purpose.Basis.String()}
+	if f.Retirement == nil && !isLeftInOrder(f) && out.Running != "no" && f.Src.IsListed() {
 		out.SignOfStop = activity.SignOfStop(f)
 	}
 	last, _ := activity.LastActivity(f)

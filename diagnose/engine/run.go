@@ -25,14 +25,11 @@ import (
 
 // Run diagnoses a snapshot. It also returns what should be read again in a further snapshot, for example to confirm an error.
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
-	model, leftovers := modelWithoutLeftoverMembers(s, o.ReadableSince)
-	model.StateFile, model.LagHistory = o.StateFile, o.LagHistory
-	model.IsForMove = o.IsForMove
-	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one
-	groups, topics, invalid := selection.Apply(model)
+	model, leftovers := modelWithoutLeftoverMembers(s, o)
+	groups, topics, invalid := selection.Patterns(model)
 	e := &engine{model: model, isWhole: o.OnlyCodes == nil}
 	if e.isWhole {
-		residence.RetireStoppedFlows(model)
+		applyPurposes(model, o.Expect)
 	}
 	e.notChecked = slices.Concat(invalid, leftovers)
 	e.run(slices.DeleteFunc(allChecks(), func(c check.Check) bool { return o.OnlyCodes != nil && !slices.Contains(o.OnlyCodes, c.Code) }))
@@ -44,6 +41,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 			e.explainByWalk(f)
 		}
 	}
+	e.dropFindingsAgainstPurpose()
 	e.linkCauses()
 	e.mergeLintFindings()
 	e.addLikelyCauses(topics)
@@ -52,7 +50,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 		return &finding.Report{Findings: e.findings(nil)}, nil
 	}
 	e.aggregateSkips()
-	r := buildReport(model, e, o)
+	r := buildReport(model, e, topics, o)
 	askAboutSilentWorker(model, r)
 	addLauncher(r, o.Launcher)
 	for i, f := range model.Flows {
@@ -67,10 +65,20 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	if o.WaitsForCheckpoints {
 		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r), syncFixRechecks(model, r))
 	}
-	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && e.isWhole && !isPolling {
+	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && e.isWhole && !isPolling && !isStopInQuestion(model) {
 		rechecks = append(rechecks, flow.RecheckRequest{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs})
 	}
 	return r, rechecks
+}
+
+// newModel returns the model of a snapshot, with the groups selected that the run is about.
+func newModel(s *snapshot.Snapshot, o Options) *flow.Model {
+	model := flow.NewModel(s)
+	model.StateFile, model.LagHistory = o.StateFile, o.LagHistory
+	model.IsForMove = o.IsForMove
+	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one
+	selection.Apply(model)
+	return model
 }
 
 func allChecks() []check.Check {

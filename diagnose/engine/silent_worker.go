@@ -13,9 +13,9 @@ import (
 // askAboutSilentWorker adds the command that shows whether a Connect worker runs, if it has not answered.
 func askAboutSilentWorker(model *flow.Model, r *finding.Report) {
 	for i, f := range model.Flows {
-		// Whether to start a flow again after a failover is for cutover to say.
+		// A flow that is being left is not to be started.
 		info := &r.Flows[i]
-		if !activity.IsWorkerSilent(f) || info.SignOfStop == "" || info.HasFailedOver {
+		if !activity.IsWorkerSilent(f) || info.SignOfStop == "" || info.IsBeingLeft() {
 			continue
 		}
 		if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 || r.OpenQuestion != nil {

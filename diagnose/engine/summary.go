@@ -233,7 +233,9 @@ func targetOf(groups []finding.GroupOutcome) string {
 // isProvenHealthy reports whether every checked group would resume correctly or is making progress, and MirrorMaker 2 was seen running.
 func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 	switch s := r.Summary; {
-	case s.ExpectedGroups == 0 && needsNoGroups(model):
+	case slices.ContainsFunc(r.Flows, finding.FlowInfo.MayLackRecords):
+		return false
+	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
 		return true
 	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
 		return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -73,6 +74,9 @@ func (e *engine) explainByWalk(f *flow.Flow) {
 	}
 	w := walk.Of(f)
 	cause, exit := w.Cause(), e.findLoggedExit(f)
+	if len(cause) > 0 && cause[0].Step.ID.IsOfCheckpointConnector() && residence.IsJudgedByRecordsAlone(f) {
+		cause = nil
+	}
 	switch {
 	case len(cause) > 0 && (exit == nil || !cause[0].MayBeAllowed):
 		lead := e.reportUnmetNeed(f, cause)

@@ -165,10 +165,10 @@ func assessNoOffsetSync(row flow.GroupPartition) Assessment {
 
 // assessCheckpoint assesses the checkpoint stage and, if the group partition has a checkpoint, the commit stage.
 func assessCheckpoint(row flow.GroupPartition, sourceOffset int64) Assessment {
-	if residence.IsReturnFlow(row.Flow) {
+	if syncsNoOffsets(row.Flow) {
 		return okAt(finding.StageNone, "the flow "+SyncsNoOffsets)
 	}
-	if row.Flow.ReplicatesOnlyRecords() {
+	if row.Flow.NeverHadCheckpointConnector() {
 		return blockedAt(finding.StageCheckpoints, "no checkpoint connector")
 	}
 	if passes := row.PassesCheckpointFilters(); passes.Unknown() {

@@ -22,7 +22,7 @@ func LacksTopic(row flow.GroupPartition) bool {
 	hasLeft := row.IsIdleOnSource() && (row.ActiveOnTarget() || f.IsRecordedOnTarget(row.Group))
 	// Kafka Streams creates its repartition topics again, and refills them from its input.
 	isRebuilt := kafka.IsRepartitionTopic(row.Topic, row.Group) || f.IsKafkaOrMM2InternalTopic(row.Topic)
-	comesFromTarget := residence.IsReturnFlow(f) || activity.MayBeReplicatedBack(f, row.Topic)
+	comesFromTarget := syncsNoOffsets(f) || activity.MayBeReplicatedBack(f, row.Topic)
 	return isConsumed && !hasLeft && !isRebuilt && !comesFromTarget
 }
 

@@ -13,11 +13,16 @@ import (
 // SyncsNoOffsets describes a return flow, after its name.
 const SyncsNoOffsets = "replicates only records and syncs no offsets"
 
+// syncsNoOffsets is false for a flow that only may be a return flow, whose groups have an unknown outcome instead.
+func syncsNoOffsets(f *flow.Flow) bool {
+	return !residence.JudgesOffsets(f) && !residence.PurposeOf(f).NeedsOffsets()
+}
+
 // isJudgedByRecords reports whether the prediction is about an offset, although the flow syncs none.
 func isJudgedByRecords(row flow.GroupPartition) bool {
 	predicted := Predict(row).Outcome
 	isAboutOffset := predicted != finding.OutcomeRecordsMissing && predicted != finding.OutcomeExcluded
-	return residence.IsReturnFlow(row.Flow) && row.Part >= 0 && isAboutOffset
+	return syncsNoOffsets(row.Flow) && row.Part >= 0 && isAboutOffset
 }
 
 // returnFlowOutcome judges a group partition of a return flow. The group has an outcome only if its records may not

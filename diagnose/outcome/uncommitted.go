@@ -150,7 +150,7 @@ func logOf(p snapshot.Partition) *proof.Range {
 func isJudgedAsStandby(row flow.GroupPartition) bool {
 	f, filter := row.Flow, row.GroupFilterDecision()
 	isExcluded := filter.Known && !filter.Passes || residence.IsTopicExcludedOnPurpose(row)
-	if isExcluded || f.Model.IsForMove || residence.IsReturnFlow(f) || row.TargetGroup().Unknown() {
+	if isExcluded || f.Model.IsForMove || syncsNoOffsets(f) || row.TargetGroup().Unknown() {
 		return false
 	}
 	r := residence.Of(f, row.Group)

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // Layout of the overview at the top of a report.
@@ -39,7 +40,7 @@ func (p *printer) printOverview() {
 		p.field("Where", p.whereOf(f))
 		p.printStageMarks(f)
 	}
-	isImpactInRows := p.isInGroupsRows(f) && !p.allGroupsResume() && !p.report.Summary.NeedsRecords && !isOutage
+	isImpactInRows := p.isInGroupsRows(f) && !p.allGroupsResume() && !p.report.Summary.NeedsRecords && !isOutage && !p.saysWhatIsLeft(f)
 	if !isImpactInRows || !p.omits(omitTotals) {
 		p.field("Impact", p.prose(p.impact(f)))
 	}
@@ -141,10 +142,11 @@ func (p *printer) printOpenQuestion() {
 // stopWarning is shown beside any finding, because a stopped MirrorMaker 2 would explain most, and defeat their fixes.
 func (p *printer) stopWarning() string {
 	for _, f := range p.busyFlows() {
-		if f.SignOfStop != "" {
+		isInferred := f.Purpose.Basis == mm2.ByClusters.String()
+		if isSaidByFinding := f.IsBeingLeft() && isInferred; f.SignOfStop != "" && !isSaidByFinding {
 			text := fmt.Sprintf("MirrorMaker 2 may be stopped for %s (MM2D-112): %s", p.clean(f.Name), p.prose(f.SignOfStop))
 			switch isSaidByFix := p.primaryFinding() == nil && mayBeDown(f); {
-			case f.HasFailedOver:
+			case f.IsBeingLeft():
 				text += ". Groups have failed over along this flow, and it would send them old records. Before you start " +
 					"or restart it, see mm2doctor cutover status"
 			case !isSaidByFix:
@@ -216,7 +218,7 @@ func (p *printer) printCause(f *finding.Finding) {
 
 // mayBeDown reports whether MirrorMaker 2 has been silent, but not yet for longer than a restart takes. After a
 // failover it is meant to be stopped.
-func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" && !f.HasFailedOver }
+func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" && !f.IsBeingLeft() }
 
 // primaryFinding returns the finding that determines the verdict, or nil. Info findings count only if they are connection
 // failures. A suspected stop takes the place of its symptoms.
@@ -255,6 +257,9 @@ func (p *printer) impact(f *finding.Finding) string {
 	if f.Slug == slugs.ClusterPartlyDown { // the outcomes need the source, and a failover from the state file does not
 		return f.Consequence
 	}
+	if p.saysWhatIsLeft(f) {
+		return f.Consequence
+	}
 	if s := p.report.Summary; s.NeedsRecords && s.Outcome == finding.OutcomeUnknown && f.Severity == finding.Error && f.Consequence != "" {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
@@ -277,6 +282,11 @@ func (p *printer) impact(f *finding.Finding) string {
 		return "If you fail over now, " + text
 	}
 	return f.Consequence
+}
+
+// saysWhatIsLeft reports whether the finding is about the stop of a flow that is being left. Nobody is about to fail over along it.
+func (p *printer) saysWhatIsLeft(f *finding.Finding) bool {
+	return f.Code == codes.SourceConnectorNotWorking && p.flowOf(f).IsBeingLeft()
 }
 
 func (p *printer) failoverSummary() string { return p.report.Summary.Text }

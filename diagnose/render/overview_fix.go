@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -21,10 +22,11 @@ func (p *printer) printAction(f *finding.Finding) {
 	}
 	// A workaround would need the source, so it must not displace the failover.
 	offersFailover := len(fixes) > 1 && FailoverAdviceIn(f) != ""
-	if offersFailover || len(fixes) > 1 && p.report.Workaround == nil {
+	asksForProduction := len(fixes) > 1 && answersProduction(fixes[1])
+	if offersFailover || asksForProduction || len(fixes) > 1 && p.report.Workaround == nil {
 		p.printAlternative(f, fixes[1])
 	}
-	if !offersFailover {
+	if !offersFailover && !asksForProduction {
 		p.printWorkaround()
 	}
 }
@@ -88,18 +90,27 @@ func (p *printer) printVerification(f *finding.Finding, x *finding.Fix) {
 
 // printAlternative describes a second fix without its commands, which could be taken for those of the first. The
 // exception is the failover from an unreachable cluster: the first fix has no steps then, and may be impossible.
-// The two answers to a disputed move are equals too.
+// The two answers to a disputed move are equals too, as are those to the question which side is production.
 func (p *printer) printAlternative(f *finding.Finding, x *finding.Fix) {
 	isFailover := FailoverAdviceIn(f) != "" && len(f.Fixes[0].Steps) == 0 && len(x.Steps) > 0
 	switch {
 	case isFailover, f.Code == codes.MoveDisputed && len(x.Steps) > 0:
 		p.field("Or", p.prose(x.Text))
 		p.command(overviewLabelWidth, x.Steps[0].PlainCommand())
+	case answersProduction(x):
+		p.field("Or", p.prose(x.Text))
+		if slices.ContainsFunc(x.Steps, func(st finding.FixStep) bool { return st.PlainCommand() != "" }) {
+			p.printSteps(overviewLabelWidth, x, withPlainCommands)
+		}
 	case p.omits(omitAlternatives), slices.ContainsFunc(x.Steps, isDestructive): // its text alone may not say what it destroys
 		p.field("Or", "For other cases, see "+nbsp(explainCommand(f)+" --full"))
 	default:
 		p.field("Or", p.prose(x.Text))
 	}
+}
+
+func answersProduction(x *finding.Fix) bool {
+	return slices.ContainsFunc(x.OnlyIf, gate.Condition.IsAboutProduction)
 }
 
 func explainCommand(f *finding.Finding) string {

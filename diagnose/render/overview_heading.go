@@ -41,6 +41,9 @@ func (p *printer) headingText(f *finding.Finding, width int) (text, detail strin
 			text = p.clean(f.Flow) + ": "
 		}
 		text += cmp.Or(p.lossOf(f), title(f)) + " " + nbsp("("+p.clean(f.ID)+")")
+		if records := p.flowOf(f).Records; records != nil && records.LagRecords.OrZero() > 0 { // no row of a group shows the lag
+			detail = records.DescribeLag()
+		}
 	case p.failoverSummary() != "":
 		summary := p.prose(p.failoverSummary())
 		s := &p.report.Summary
@@ -57,6 +60,14 @@ func (p *printer) headingText(f *finding.Finding, width int) (text, detail strin
 		text += "not everything could be checked"
 	}
 	return text, detail
+}
+
+// flowOf returns the zero value for a finding that is about no flow.
+func (p *printer) flowOf(f *finding.Finding) finding.FlowInfo {
+	if i := slices.IndexFunc(p.report.Flows, func(info finding.FlowInfo) bool { return info.Name == f.Flow }); i >= 0 {
+		return p.report.Flows[i]
+	}
+	return finding.FlowInfo{}
 }
 
 // lossOf returns the records that a group of a warning may skip, or "". DEGRADED sounds milder than that, so the loss

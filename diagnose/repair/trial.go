@@ -26,6 +26,7 @@ func RenderFixes(f *flow.Flow, lint Linter, fixes []Fix) []finding.Fix {
 		t := newTrial(cmp.Or(fix.Flow, f), fix.Mode)
 		t.lint = lint
 		rendered := t.render(fix)
+		rendered.OnlyIf = t.conditions
 		if i == 0 && slices.ContainsFunc(t.conditions, gate.Condition.IsAboutProduction) {
 			askForProduction(&rendered, t.main.Flow, slices.ContainsFunc(fixes, isForMovedProduction))
 		}

@@ -19,8 +19,10 @@ type Fix struct {
 	WaitSeconds int                `json:"waitSeconds"` // time from the last step until the fix takes visible effect
 	// Edits are the file changes that implement the fix. They are only set if they are safe to apply without review.
 	Edits []confdoc.Edit `json:"edits,omitempty"`
-	Trial FixTrial       `json:"-"`
-	Parts FixTextParts   `json:"-"`
+	// OnlyIf is what the operator must confirm for the fix to be right. Text says so too.
+	OnlyIf gate.Conditions `json:"-"`
+	Trial  FixTrial        `json:"-"`
+	Parts  FixTextParts    `json:"-"`
 	// NewInput is a file that the fix creates, and without which a diagnosis would not see that it has worked.
 	NewInput string `json:"-"`
 	// Afterwards says how to show the change to mm2doctor's services once the steps are done.

@@ -116,7 +116,7 @@ func (a RecordArrival) share(partitions int) string {
 func (a RecordArrival) Detail() string {
 	var parts []string
 	if a.LagRecords.Known() {
-		parts = append(parts, a.describeLag())
+		parts = append(parts, a.DescribeLag())
 	}
 	if a.Missing != nil {
 		parts = append(parts, "gaps of "+a.Missing.WithNoun("record"))
@@ -134,7 +134,7 @@ func (a RecordArrival) Detail() string {
 	return strings.Join(parts, "; ")
 }
 
-func (a RecordArrival) describeLag() string {
+func (a RecordArrival) DescribeLag() string {
 	records := a.LagRecords.OrZero()
 	text := "replication lag " + CountWithNoun(records, "record")
 	if ageMs := a.LagAgeMs.OrZero(); records > 0 && ageMs >= 1000 {

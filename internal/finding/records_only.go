@@ -1,17 +1,38 @@
 package finding
 
 import (
-	"fmt"
-	"strings"
+	"strconv"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// RecordsOnlyAdvice says how to declare that a flow replicates only records. reasons name what it lacks besides group
-// offset sync. The entry is in YAML's flow style, which stays valid when the screen wraps it.
-func RecordsOnlyAdvice(flow string, reasons ...Slug) string {
-	rules := []string{"MM2D-301"}
-	for _, slug := range reasons {
-		rules = append(rules, string(slug))
+var plainYAMLFlowName = lazy.MustCompile(`^\w[\w.-]*->[\w.-]+$`)
+
+// RecordsOnlyAdvice says how to declare that a flow replicates only records. The entry is in YAML's flow style, which stays
+// valid when the screen wraps it.
+func RecordsOnlyAdvice(flow string) string {
+	if !plainYAMLFlowName.MatchString(flow) {
+		flow = strconv.Quote(flow)
 	}
-	return fmt.Sprintf("If no consumers will fail over, put this in .mm2doctor.yaml instead: "+
-		"`ignore: [{rules: [%s], flow: %s, reason: records-only}]`.", strings.Join(rules, ", "), flow)
+	return "If no consumers will fail over, put this in .mm2doctor.yaml instead: `purpose: {" + flow + ": records}`."
+}
+
+// IsAboutGroupOffsets reports whether a check of the clusters concerns only where groups would resume on the target, and not
+// whether records arrive there.
+func IsAboutGroupOffsets(code Code) bool {
+	// A worker that writes to the wrong cluster does so with the records too.
+	if code == codes.CheckpointsOnWrongCluster || code == codes.TargetRetentionShorter {
+		return false
+	}
+	stage := LookupCode(code).Stage
+	return stage == StageCheckpoints || stage == StageCommit || stage == StageAccuracy
+}
+
+// IsOnlyForFailover reports whether a check concerns what every move of a group needs, also one for which MirrorMaker 2 syncs
+// no offsets: the offset syncs, and the application's ACLs.
+func IsOnlyForFailover(code Code) bool {
+	// A rewind also means duplicate records, and a fragile topic may be one of the worker's.
+	isAboutRecords := code == codes.OffsetSyncRewound || code == codes.InternalTopicFragile
+	return LookupCode(code).Stage == StageOffsetSyncs && !isAboutRecords || code == codes.ApplicationACLMissing || code == codes.MixedMM2Generations
 }

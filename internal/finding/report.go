@@ -70,10 +70,12 @@ type FlowInfo struct {
 	// SignOfStop says why MirrorMaker 2 may be stopped, while that is not certain enough for a finding.
 	SignOfStop string `json:"signOfStop,omitempty"`
 	// CheckpointSeconds and GroupSyncSeconds are the two intervals by which offsets on the target trail. They are 0 if unknown.
-	CheckpointSeconds int64 `json:"-"`
-	GroupSyncSeconds  int64 `json:"-"`
-	// HasFailedOver is set if the history has groups whose last move was a failover along this flow.
-	HasFailedOver bool `json:"-"`
+	CheckpointSeconds int64       `json:"-"`
+	GroupSyncSeconds  int64       `json:"-"`
+	Purpose           PurposeInfo `json:"purpose"`
+	// Records is set if the flow's records are all that is judged. UnjudgedOffsets then says why, such as "as declared".
+	Records         *RecordArrival `json:"records,omitempty"`
+	UnjudgedOffsets string         `json:"-"`
 	// IsIdle is set if other flows have groups to judge, and this one has neither a group nor a problem.
 	IsIdle bool `json:"-"`
 	// IsReadable is set if the topics and groups of both clusters could be listed, and no outage hides a part of them.
@@ -81,6 +83,18 @@ type FlowInfo struct {
 	// IsPartlyDown says, by alias, whether a cluster has lost more brokers than it can make up for. It lacks a cluster
 	// that could not be reached at all.
 	IsPartlyDown map[string]bool `json:"-"`
+}
+
+// IsBeingLeft reports whether a stop of the flow may be meant, so that nothing may advise a start without asking.
+func (f FlowInfo) IsBeingLeft() bool { return f.Purpose.Kind == mm2.BeingLeft.String() }
+
+// MayLackRecords reports whether the flow's records are all that is judged, and some are not seen to arrive.
+func (f FlowInfo) MayLackRecords() bool { return f.Records != nil && f.Records.State != ArrivalSeen }
+
+// PurposeInfo is an mm2.Purpose in the words of its kind and basis.
+type PurposeInfo struct {
+	Kind  string `json:"kind"`
+	Basis string `json:"basis"`
 }
 
 // MM2Activity describes a record that MirrorMaker 2 wrote, as evidence that it was running. At is an RFC 3339 time in UTC.
@@ -403,7 +417,9 @@ func (r *Report) IsInconclusive() bool {
 // could confirm does not count: without a state file, that holds for each exact offset that follow has committed.
 func (r *Report) IsInDoubt(flow string) bool {
 	isStageUnknown := func(s StageStatus) bool { return s.Flow == flow && s.Status == "unknown" && s.Stage != StageAccuracy }
-	maybeStopped := func(f FlowInfo) bool { return f.Name == flow && f.SignOfStop != "" && !f.HasFailedOver }
+	maybeStopped := func(f FlowInfo) bool {
+		return f.Name == flow && f.SignOfStop != "" && f.Purpose.Basis != mm2.ByHistory.String()
+	}
 	isUnexplained := func(g GroupOutcome) bool {
 		return g.Flow == flow && g.Code == "" && (g.Stalled || g.Outcome == OutcomeUnknown && g.Holdup != HoldupComparison)
 	}

@@ -17,7 +17,7 @@ func (f *Flow) IsGroupOffsetSyncOn() tristate.Value {
 }
 
 func (f *Flow) readSyncEnabled() tristate.Value {
-	if f.ReplicatesOnlyRecords() {
+	if f.NeverHadCheckpointConnector() {
 		return tristate.No
 	}
 	on, _, known := f.BoolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)

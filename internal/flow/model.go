@@ -64,6 +64,7 @@ type Flow struct {
 	naming             *mm2.Policy
 	generations        PossibleReleases
 	earlier            *Flow
+	whole              *Flow               // set in the flows of PerConnector
 	GroupPartitions    []GroupPartition    // the groups and partitions to diagnose; set by selection.SelectGroupPartitions
 	ReturnedPartitions []ReturnedPartition // their offsets in topics that came from the target
 	GroupsOfTarget     []string            // selected groups that are not diagnosed here, because they live on the target
@@ -76,7 +77,7 @@ type Flow struct {
 	byPartition        map[kafka.TopicPartition][]GroupPartition
 	byGroup            map[string][]GroupPartition
 	cache              []cacheEntry
-	Retirement         *Retirement // set by residence.RetireStoppedFlows; nil unless the flow is retired
+	Retirement         *Retirement // set by residence.ApplyPurposes; nil unless the flow is retired
 
 }
 
@@ -160,6 +161,12 @@ func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 	fv.upstreams = map[string]sourceTopicName{}
 	fv.perConnector = nil // any that were made so far lack the release
 	return fv
+}
+
+// ForgetGroupPartitions must be called when some of GroupPartitions were deselected.
+func (f *Flow) ForgetGroupPartitions() {
+	f.byPartition, f.byGroup = nil, nil
+	f.Model.ForgetSubjects()
 }
 
 func (f *Flow) Settings() Settings {

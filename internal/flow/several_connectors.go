@@ -102,6 +102,9 @@ func (f *Flow) PerConnector(class string) []*Flow {
 	return slices.Clone(f.perConnector[class])
 }
 
+// Whole returns the flow with all its connectors and selected groups, also for one of PerConnector.
+func (f *Flow) Whole() *Flow { return cmp.Or(f.whole, f) }
+
 func (f *Flow) withOnly(class, name string) *Flow {
 	own := *f.Flow
 	if name != "" {
@@ -125,6 +128,7 @@ func (f *Flow) withOnly(class, name string) *Flow {
 		naming:             f.naming,
 		upstreams:          f.upstreams,
 		earlier:            f.earlier,
+		whole:              f.Whole(),
 		settings:           f.settings.withOnly(class, name),
 		filters:            newFilters(),
 		topics:             map[string]*topicData{},
@@ -173,9 +177,9 @@ func (f *Flow) SharesHeartbeats(topic string) bool {
 	return max(reporting, len(f.PerConnector(SourceConnectorClass))) > 1
 }
 
-// ReplicatesOnlyRecords reports whether the flow has a source connector and has never had a checkpoint connector. A
+// NeverHadCheckpointConnector reports whether the flow has a source connector and has never had a checkpoint connector. A
 // checkpoint connector that had run on any worker would have created the checkpoints topic on the target.
-func (f *Flow) ReplicatesOnlyRecords() bool {
+func (f *Flow) NeverHadCheckpointConnector() bool {
 	return f.HasOnlySourceConnector() && f.CheckpointSummary.Absent()
 }
 

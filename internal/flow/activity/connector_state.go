@@ -18,6 +18,23 @@ func IsReplicationDown(f *flow.Flow) bool {
 	return state >= LivenessSuspect || SourceConnectorDownReason(f) != ""
 }
 
+// IsCertainlyStopped is IsReplicationDown without a MirrorMaker 2 that may only be restarting.
+func IsCertainlyStopped(f *flow.Flow) bool {
+	state, _ := Liveness(f)
+	return state == LivenessDown || SourceConnectorDownReason(f) != "" || IsStoredAsDisabled(f) && !IsBeingEnabled(f)
+}
+
+// MayBeStopped reports whether anything suggests that the flow does not replicate.
+func MayBeStopped(f *flow.Flow) bool {
+	return IsCertainlyStopped(f) || IsReplicationDown(f) || SignOfStop(f) != ""
+}
+
+// AreCheckpointsAtRest reports whether the checkpoint connector is paused or stopped, or stands still with its whole process.
+func AreCheckpointsAtRest(f *flow.Flow) bool {
+	state, _ := Liveness(f)
+	return PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" || state >= LivenessSuspect || IsStoredAsDisabled(f)
+}
+
 func SourceConnectorDownReason(f *flow.Flow) string {
 	return ConnectorDownReason(f, flow.SourceConnectorClass)
 }

@@ -10,16 +10,22 @@ import (
 // __consumer_offsets, and gives each one session.timeout.ms, which is 45 s by default since 3.0 (KIP-735).
 const LeftoverMembersMs = 45_000 + flow.DeadlineMarginMs
 
-// GroupsWithLeftoverMembers returns the groups that have failed over, and whose members on the returned source may be
-// dead. readableSince is when a command that keeps polling began to reach the source (Unix ms), or 0.
+// GroupsWithLeftoverMembers returns the groups that have failed over, or appear to have, and whose members on the returned
+// source may be dead. readableSince is when a command that keeps polling began to reach the source (Unix ms), or 0.
 //
 // Only a diagnosis may disregard those members. The broker still rejects commits for their groups.
 func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string) {
-	if !HasRecordedFailover(f) || msOfSourceInView(f, readableSince) >= LeftoverMembersMs {
+	var departed []string
+	if HasRecordedFailover(f) {
+		departed = f.Moves.FailedOver
+	} else if d := DepartureOf(f); d != nil && !f.Model.IsForMove && mayHaveHadOutage(f, d) {
+		departed = d.Groups
+	}
+	if msOfSourceInView(f, readableSince) >= LeftoverMembersMs {
 		return nil
 	}
 	mayBeConsumed := func(row flow.GroupPartition) bool { return !mayHaveLeftSource(row) }
-	for _, group := range f.Moves.FailedOver {
+	for _, group := range departed {
 		if !f.Src.GroupHasMembers(group) {
 			continue
 		}
@@ -28,6 +34,12 @@ func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string)
 		}
 	}
 	return ids
+}
+
+// mayHaveHadOutage is false if only a deliberate stop and consumers on the target suggest a move. Without its members on the
+// source, the group of a test would then look as if it had moved.
+func mayHaveHadOutage(f *flow.Flow, d *Departure) bool {
+	return d.HasOwnRecords || !isSwitchedOffByOperator(f)
 }
 
 // msOfSourceInView is a lower bound for how long the source has been back. No API reports when a broker started.
@@ -42,12 +54,12 @@ func msOfSourceInView(f *flow.Flow, readableSince int64) int64 {
 }
 
 // mayHaveLeftSource reports whether the group is not seen to commit on the source, and something suggests that it has
-// stopped there: it runs on the target, or the partition has had a new leader since. A broker that is also the only
-// controller returns with the same leader epoch.
+// stopped there: it runs on the target or has consumed there last, or the partition has had a new leader since. A broker that
+// is also the only controller returns with the same leader epoch.
 func mayHaveLeftSource(row flow.GroupPartition) bool {
 	commit := row.SourceCommit().OrZero()
 	_, hasAdvanced := row.PreviousSourceOffset()
 	hasCommitted := hasAdvanced || commit.Time > row.Flow.Model.SnapshotStartMs-LeftoverMembersMs
 	hasNewLeader := row.SourcePartition().OrZero().LeaderEpoch.OrZero() > max(0, commit.LeaderEpoch)
-	return !hasCommitted && (hasNewLeader || row.ActiveOnTarget())
+	return !hasCommitted && (hasNewLeader || row.ActiveOnTarget() || WasConsumedOnTarget(row) && mayHaveConsumedLastOnTarget(row))
 }

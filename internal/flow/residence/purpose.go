@@ -1,19 +1,85 @@
 package residence
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// PurposeOf says what the flow is for.
+var purposeCache flow.Cache[mm2.Purpose]
+
+// PurposeOf says what the flow is for. All connectors of a flow share its purpose.
 func PurposeOf(f *flow.Flow) mm2.Purpose {
-	switch {
-	case HasRecordedFailover(f):
-		return mm2.Purpose{Kind: mm2.BeingLeft, Basis: mm2.ByHistory}
-	case f.Retirement != nil:
-		return mm2.Purpose{Kind: mm2.BeingLeft, Basis: mm2.ByClusters}
-	case IsReturnFlow(f):
-		return mm2.Purpose{Kind: mm2.RecordsOnly, Basis: mm2.ByReturnFlow}
+	return purposeCache.PerFlow(f.Whole(), func(f *flow.Flow) mm2.Purpose {
+		return mm2.PurposeOf(mm2.PurposeEvidence{
+			Declared:              f.Model.Snap.Scope.Purposes.Of(f.Name()),
+			HasRecordedFailover:   HasRecordedFailover(f),
+			AppearsLeft:           DepartureOf(f) != nil || retirementOf(f) != nil,
+			IsReturnFlow:          IsReturnFlow(f),
+			AreOffsetsSwitchedOff: areOffsetsSwitchedOff(f),
+			HaveAllGroupsMoved:    haveAllGroupsMoved(f),
+		})
+	})
+}
+
+// IsBeingLeft reports whether production has gone to the flow's target, or appears to have.
+func IsBeingLeft(f *flow.Flow) bool { return PurposeOf(f).Kind == mm2.BeingLeft }
+
+func areOffsetsSwitchedOff(f *flow.Flow) bool {
+	return isSwitchedOff(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled) &&
+		isSwitchedOff(f, flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
+}
+
+// haveAllGroupsMoved is false in an active/active pair, where a group that lives on the target need never have left the source.
+func haveAllGroupsMoved(f *flow.Flow) bool {
+	moved, areAll := groupsThatLeft(f)
+	return areAll && len(moved) > 0 && !IsTwoWay(f)
+}
+
+// JudgesOffsets reports whether a diagnosis asks where the flow's groups would resume. Call it after ApplyPurposes.
+//
+// Groups that have all moved are still judged, since group offset sync can harm them on the target.
+func JudgesOffsets(f *flow.Flow) bool {
+	switch p := PurposeOf(f); {
+	case MayBeReturnFlow(f):
+		return false
+	case p.IsOptedOutOfOffsets(): // only named groups are left, and a move sets their offsets itself
+		return len(f.Whole().GroupPartitions) > 0 && !f.Model.IsForMove
 	}
-	return mm2.PurposeOf(mm2.PurposeEvidence{})
+	return true
+}
+
+// IsJudgedByRecordsAlone reports whether the operator has opted out of group offsets, and has named no group all the same.
+func IsJudgedByRecordsAlone(f *flow.Flow) bool {
+	return PurposeOf(f).IsOptedOutOfOffsets() && !JudgesOffsets(f)
+}
+
+// ApplyPurposes deselects the group partitions that no longer matter: all of a retired flow, and in a flow for records alone
+// those of the groups that are neither named nor expected. Call it after selection.Apply.
+func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string) bool) {
+	for _, f := range model.Flows {
+		isForRecords := PurposeOf(f).IsOptedOutOfOffsets()
+		switch f.Retirement = retirementOf(f); {
+		case f.Retirement != nil:
+			f.GroupPartitions, f.ReturnedPartitions = nil, nil
+		case isForRecords && !f.SelectedByFlag.Groups && !model.IsForMove:
+			isUnexpected := func(row flow.GroupPartition) bool { return !isExpected(f, row.Group) }
+			f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isUnexpected)
+			f.ReturnedPartitions, f.GroupsOfTarget, f.GroupsOfBoth, f.SkippedGroups = nil, nil, nil, nil
+		default:
+			continue
+		}
+		f.ForgetGroupPartitions()
+	}
+}
+
+// HasNoCommits reports whether a complete list of the source's groups shows no committed offset in any topic.
+func HasNoCommits(f *flow.Flow) bool {
+	mayHaveCommitted := func(g snapshot.Group) bool {
+		return g.UsesConsumerProtocol() && (g.Offsets.Unknown() || len(g.Offsets.OrZero()) > 0)
+	}
+	isComplete := f.Src.Groups().Known() && f.Src.GroupsComplete.OrZero() && !f.Model.IsFromPaste()
+	return isComplete && !slices.ContainsFunc(f.Src.Groups().OrZero(), mayHaveCommitted)
 }

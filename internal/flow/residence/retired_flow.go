@@ -12,16 +12,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// RetireStoppedFlows sets Retirement on each retired flow, and deselects its group partitions: their offsets on the
-// source no longer matter. Call it after Apply.
-func RetireStoppedFlows(model *flow.Model) {
-	for _, f := range model.Flows {
-		if f.Retirement = findRetirement(f); f.Retirement != nil {
-			f.GroupPartitions, f.ReturnedPartitions = nil, nil
-			model.ForgetSubjects()
-		}
-	}
-}
+var retirementCache flow.Cache[*flow.Retirement]
+
+// retirementOf returns nil unless the flow is stopped, and all its groups have left the source.
+func retirementOf(f *flow.Flow) *flow.Retirement { return retirementCache.PerFlow(f, findRetirement) }
 
 func findRetirement(f *flow.Flow) *flow.Retirement {
 	if !mayBeStoppedOnPurpose(f) {
@@ -37,13 +31,13 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 	if slices.ContainsFunc(partitions, isBeingProducedTo) {
 		return nil
 	}
-	r := &flow.Retirement{MovedGroups: moved, Unreplicated: sumOver(partitions, recordsLeftOnSource)}
-	if r.Unreplicated != nil && !r.Unreplicated.IsZeroCount() { // the flow was cut off, so any offset may hold a record
-		r.Unreplicated = sumOver(partitions, func(row flow.GroupPartition) *finding.CountRange { return activity.Progress(row).Waiting })
+	if d := DepartureOf(f); d != nil && mayHaveCrashedBesideTest(f, d) {
+		return nil
 	}
+	r := &flow.Retirement{MovedGroups: moved, Unreplicated: countLeftOnSource(f, partitions)}
 	// Excluded topics are not counted, and only a planned move has waited for their records.
 	wasPlanned := f.Moves != nil && !HasRecordedFailover(f)
-	if f.Src.Topics.Unknown() || hasHandedOver && !wasPlanned {
+	if hasHandedOver && !wasPlanned {
 		r.Unreplicated = nil
 	}
 	r.IsAccountedFor = r.Unreplicated.IsZeroCount() || HasRecordedFailover(f)
@@ -56,6 +50,30 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 		return !f.GroupFilterDecision(id).IsExcluded()
 	})
 	return r
+}
+
+// mayHaveCrashedBesideTest reports whether nothing but consumers on the target suggests that a silent process was stopped on
+// purpose. Unlike a connector's state or a disabled flow, silence is also what a crash leaves.
+func mayHaveCrashedBesideTest(f *flow.Flow, d *Departure) bool {
+	isUnconfirmed := slices.ContainsFunc(d.Groups, func(group string) bool { return IsMoveInferred(f, group) })
+	return !isSwitchedOffByOperator(f) && isUnconfirmed && !d.HasOwnRecords && !MayHaveLostSource(f)
+}
+
+func isSwitchedOffByOperator(f *flow.Flow) bool {
+	return activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" || activity.IsStoredAsDisabled(f)
+}
+
+// countLeftOnSource counts the records that a stopped flow has not replicated. It returns nil if that is unknown.
+func countLeftOnSource(f *flow.Flow, partitions []flow.GroupPartition) *finding.CountRange {
+	if f.Src.Topics.Unknown() {
+		return nil
+	}
+	left := sumOver(partitions, recordsLeftOnSource)
+	if left == nil || left.IsZeroCount() {
+		return left
+	}
+	// The flow was cut off, so any offset may hold a record.
+	return sumOver(partitions, func(row flow.GroupPartition) *finding.CountRange { return activity.Progress(row).Waiting })
 }
 
 // sumOver adds up a count of each partition. It returns nil if any is unknown.
@@ -114,14 +132,13 @@ func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
 // groupsSeenOnSource returns the groups that consume a topic that is or was replicated, sorted. For an unreachable source it returns
 // those that have a checkpoint.
 func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
-	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics || f.Model.IsFromPaste() {
-		return nil, false
-	}
+	// A group that --group leaves out is still listed, with its state. A move judges the flow for its own groups.
+	isPartial := f.SelectedByFlag.Topics || f.Model.IsFromPaste() || f.SelectedByFlag.Groups && f.Model.IsForMove
 	if f.Src.ConnectionFailure != nil {
 		for _, c := range f.CheckpointSummary.OrZero().Newest {
 			ids = append(ids, c.Group)
 		}
-		return slices.Compact(ids), len(ids) > 0
+		return slices.Compact(ids), len(ids) > 0 && !isPartial
 	}
 	mayBeReplicated := func(row flow.GroupPartition) bool {
 		hasMoved := f.Moves != nil && f.Moves.IsOnTarget(row.Group)
@@ -133,7 +150,7 @@ func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
 			ids = append(ids, g.ID)
 		}
 	}
-	return ids, f.Src.Groups().Known() && f.SourceListGroupsError() == nil && !f.AllSourceGroupsMayBeHidden()
+	return ids, !isPartial && f.Src.Groups().Known() && f.SourceListGroupsError() == nil && !f.AllSourceGroupsMayBeHidden()
 }
 
 // isLeftToReturnFlow reports whether a return flow replicates a topic that f excludes, as it must to prevent a loop.
@@ -177,15 +194,16 @@ func recordsLeftOnSource(row flow.GroupPartition) *finding.CountRange {
 	return finding.CountBetween(0, 0)
 }
 
-// producerRecheckMs is how long to wait before looking again for producers on the source of a retired flow.
+// producerRecheckMs is how long to wait before looking again for producers on the source of a flow that appears to be left.
 const producerRecheckMs = 5000
 
-// RechecksForProducers requests a second snapshot if a retired flow has unreplicated records. One snapshot does not
-// show whether more are arriving.
+// RechecksForProducers requests a second snapshot if a stopped flow appears to be left, and has unreplicated records. One
+// snapshot does not show whether more are arriving.
 func RechecksForProducers(model *flow.Model) []flow.RecheckRequest {
 	for _, f := range model.Flows {
-		r := f.Retirement
-		if r != nil && !r.Unreplicated.IsZeroCount() && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
+		r, d := f.Retirement, DepartureOf(f)
+		mayBeInUse := r != nil && !r.Unreplicated.IsZeroCount() || r == nil && d != nil && !d.IsOrderly
+		if mayBeInUse && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
 			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: producerRecheckMs}}
 		}
 	}

@@ -33,7 +33,7 @@ func isReturnFlow(f *flow.Flow) tristate.Value {
 	if f.HasOnlySourceConnector() {
 		opposes := opposesFlowWithCheckpoints(f)
 		switch {
-		case f.ReplicatesOnlyRecords():
+		case f.NeverHadCheckpointConnector():
 			return opposes
 		case f.CheckpointSummary.Unknown() && opposes != tristate.No:
 			return tristate.Unknown // a connector that is deployed elsewhere may write checkpoints
@@ -60,7 +60,7 @@ func startsWithoutOffsetSync(f *flow.Flow) bool {
 // opposesFlowWithCheckpoints reports whether a flow in the opposite direction translates group offsets.
 func opposesFlowWithCheckpoints(f *flow.Flow) tristate.Value {
 	if opposite := f.ReverseFlow(); opposite != nil {
-		return tristate.Of(!opposite.ReplicatesOnlyRecords())
+		return tristate.Of(!opposite.NeverHadCheckpointConnector())
 	}
 	if f.Src.ConnectionFailure != nil {
 		return tristate.Unknown

@@ -78,7 +78,7 @@ func SyncedTowardsHome(f *flow.Flow, group string) (flow.GroupPartition, bool) {
 // GroupsWithoutStandby returns the selected groups of the source that read a topic which was replicated once, and is
 // excluded now. A failback under IdentityReplicationPolicy ends so.
 func GroupsWithoutStandby(f *flow.Flow) (ids []string) {
-	if IsReturnFlow(f) || f.Retirement != nil {
+	if !JudgesOffsets(f) || f.Retirement != nil {
 		return nil
 	}
 	isCutOff := map[string]bool{}
@@ -92,9 +92,16 @@ func GroupsWithoutStandby(f *flow.Flow) (ids []string) {
 	}
 	for _, g := range f.Src.Groups().OrZero() {
 		readsOne := slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool { return isCutOff[o.Topic] })
-		if readsOne && f.IsGroupSelected(g.ID) && Of(f, g.ID).Home != OnTarget {
+		if readsOne && f.IsGroupSelected(g.ID) && Of(f, g.ID).Home != OnTarget && !isOnlySyncedByOppositeFlow(f, g.ID) {
 			ids = append(ids, g.ID)
 		}
 	}
 	return ids
+}
+
+// isOnlySyncedByOppositeFlow reports whether nothing shows a consumer of the group on the source, while the opposite flow commits there.
+func isOnlySyncedByOppositeFlow(f *flow.Flow, group string) bool {
+	isSynced := func(o snapshot.CommittedOffset) bool { return mayHaveSynced(f.ReverseFlow(), group, o) }
+	offsets := offsetsOn(f.Src, group)
+	return Of(f, group).Home == HomeUnknown && len(offsets) > 0 && len(slices.DeleteFunc(slices.Clone(offsets), isSynced)) == 0
 }

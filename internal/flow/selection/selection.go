@@ -13,17 +13,21 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
-// Apply selects the group partitions of every flow by the snapshot's --group and --topic patterns. It returns the
-// patterns, and a note for each that is not valid.
-func Apply(model *flow.Model) (groups, topics []flow.NamePattern, invalid []finding.NotChecked) {
+// Patterns returns the snapshot's --group and --topic patterns, and a note for each that is not valid.
+func Patterns(model *flow.Model) (groups, topics []flow.NamePattern, invalid []finding.NotChecked) {
 	groups, invalidGroups := flow.CompilePatterns(model.Snap.Scope.Groups)
 	topics, invalidTopics := flow.CompilePatterns(model.Snap.Scope.Topics)
+	return groups, topics, append(invalidGroups, invalidTopics...)
+}
+
+// Apply selects the group partitions of every flow by the snapshot's --group and --topic patterns.
+func Apply(model *flow.Model) {
+	groups, topics, _ := Patterns(model)
 	for _, f := range model.AllFlows {
 		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
 		f.GroupPatterns = groups
 		SelectGroupPartitions(f, groups, topics)
 	}
-	return groups, topics, append(invalidGroups, invalidTopics...)
 }
 
 // SelectGroupPartitions fills f.GroupPartitions with the source groups and partitions that match the --group and --topic patterns. Without patterns it
@@ -154,7 +158,7 @@ func selectOffsetsOf(f *flow.Flow, g *snapshot.Group, topics []flow.NamePattern,
 // ExcludedConsumers returns the groups that consume a replicated topic, and that the user's group filter excludes
 // although they have not moved. It returns nothing if the user has named the groups to check, or the flow syncs none.
 func ExcludedConsumers(f *flow.Flow) (ids []string) {
-	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics || residence.IsReturnFlow(f) {
+	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics || !residence.JudgesOffsets(f) {
 		return nil
 	}
 	isReplicated := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedTopic(o.Topic) }

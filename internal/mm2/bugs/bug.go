@@ -25,6 +25,13 @@ const (
 	ComponentBroker          Component = "broker"
 )
 
+// IsOnlyForOffsets reports whether a bug in the component leaves the replication of records alone.
+func (c Component) IsOnlyForOffsets() bool {
+	return slices.Contains([]Component{
+		ComponentTranslation, ComponentSyncEmission, ComponentCheckpointTask, ComponentGroupOffsetSync, ComponentGroupDiscovery,
+	}, c)
+}
+
 type Status string
 
 const (

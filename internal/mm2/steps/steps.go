@@ -121,3 +121,6 @@ func LeaderID(workerGroup string) string { return "connect-cluster-" + workerGro
 
 // TaskIDPrefix returns the start of each task's transactional id, which goes on with CONNECTOR-TASK (KIP-618).
 func TaskIDPrefix(workerGroup string) string { return workerGroup + "-" }
+
+// IsOfCheckpointConnector reports whether only group offsets depend on the step.
+func (id ID) IsOfCheckpointConnector() bool { return CreateCheckpointsTopic <= id && id <= Commit }

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -95,6 +96,10 @@ func connectorFinding(f *flow.Flow, slug finding.Slug) *finding.Finding {
 		Consequence: "No checkpoints are written and no group offsets are committed on " + f.Target + ".",
 	}
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.CheckpointConnectorStatusCommand(f))
+	if isSwitchedOff := slug == slugs.CheckpointConnectorMissing || slug == slugs.CheckpointsDisabled; isSwitchedOff && residence.HasNoCommits(f) {
+		fd.Severity = finding.Warning
+		fd.Consequence = "No group has committed an offset on " + f.Source + " yet. One that does will get none on " + f.Target + "."
+	}
 	return fd
 }
 
@@ -124,7 +129,7 @@ func (p disabledCheckpoints) Finding() *finding.Finding {
 func (p disabledCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	text := "Enable checkpoints" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ". " +
-		finding.RecordsOnlyAdvice(f.Name(), slugs.CheckpointsDisabled)
+		finding.RecordsOnlyAdvice(f.Name())
 	enable := repair.SetConfigStep(f, mm2.KeyEmitCheckpointsEnabled, "true")
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), enable)
 }
@@ -242,7 +247,10 @@ func (p connectorWithoutTasks) Fixes(m check.MergedFinding) []repair.Fix {
 // createOrDeclareFix allows for both intents: nothing shows whether the connector was forgotten or left out.
 func createOrDeclareFix(f *flow.Flow) []repair.Fix {
 	fixes := createConnectorFix(f)
-	fixes[0].Text += " " + finding.RecordsOnlyAdvice(f.Name(), slugs.CheckpointConnectorMissing)
+	fixes[0].Text += " " + finding.RecordsOnlyAdvice(f.Name())
+	fixes[0].Effects = []gate.Effect{{
+		Action: gate.Set, Object: gate.Connector(f.Name(), ""), Field: mm2.KeySyncGroupOffsetsEnabled, Value: "true",
+	}}
 	return fixes
 }
 

@@ -32,7 +32,7 @@ func findMisplacedWorker(f *flow.Flow) check.Problem {
 		return nil // if the target has checkpoints, any on the source may be mere leftovers
 	}
 	writer := flow.CheckpointConnectorClass
-	if f.ReplicatesOnlyRecords() {
+	if f.NeverHadCheckpointConnector() {
 		writer = flow.SourceConnectorClass
 	}
 	if f.Setting(writer, mm2.KeyProducerOverrideBootstrap).Known() {

@@ -11,7 +11,8 @@ import (
 )
 
 var Checks = []check.Check{
-	syncDisabled, activeOnTarget, aheadOfCheckpoint, behindCheckpoint, movedAndRunning, movedAndStopped, homeUnknown, awayFromHome,
+	syncDisabled, syncDisabledWithoutGroups, activeOnTarget, aheadOfCheckpoint, behindCheckpoint,
+	movedAndRunning, movedAndStopped, homeUnknown, awayFromHome,
 	// Conflicts with other users of the group.
 	typeConflict, otherTypeConflict, activeOnBoth, bothFlows, towardsHome, twoFlows, renamed, rewound, otherTopic,
 	// Offsets that the broker expires, rejects or cannot serve.

@@ -7,15 +7,20 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 // stopConsumersFix returns a fix that stops the group's consumers on the target, so that MirrorMaker 2 can commit its
 // offsets. consumers lists them, and closing is the fix's last sentence.
 func stopConsumersFix(f *flow.Flow, group, consumers, closing string) repair.Fix {
+	text := fmt.Sprintf("%s must not run on %s. %s", group, f.Target, closing)
+	if !residence.IsBeingLeft(f) { // otherwise the gate asks which side is production
+		text = fmt.Sprintf("If %s is the active cluster, %s", f.Source, text)
+	}
 	return repair.Fix{
 		Mode:   mm2.ModeKafka,
 		WaitMs: repair.NextCommitWaitMs(f),
-		Text:   fmt.Sprintf("If %s is the active cluster, %s must not run on %s. %s", f.Source, group, f.Target, closing),
+		Text:   text,
 		Steps: []repair.Step{
 			stopConsumersStep(f, group, ": "+consumers),
 			repair.ManualStep{Text: "verify that the group is empty", Command: describeGroupOnTargetCommand(f, group, "--state")},
@@ -39,6 +44,7 @@ func stopConsumersStep(f *flow.Flow, group, textSuffix string) repair.Step {
 		Text:       "stop the consumers of the group on " + f.Target + textSuffix,
 		Interrupts: []string{"consumers of " + group + " on " + f.Target},
 		Undo:       "start them again",
+		Effects:    repair.OnGroups(gate.Stop, f.Target, group),
 	}
 }
 

@@ -31,9 +31,8 @@ func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
-	emitsCheckpoints, _, isKnown := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
-	if isKnown && !emitsCheckpoints && !setting.Default {
-		return nil // the flow is declared to replicate only records, which MM2D-208 reports once
+	if residence.PurposeOf(f).NoOffsetsBy == mm2.BySettings {
+		return nil // checkpoints are off too, which MM2D-208 reports once
 	}
 	if offsetbounds.KeepsUp(row) {
 		return nil
@@ -149,8 +148,14 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 			f.Source, words.ApplyConfigHint, reverse.Name())
 		return repair.MM2Fix(text, wait, enable)
 	}
+	return enableOrDeclareFix(f)
+}
+
+// enableOrDeclareFix allows for both intents: nothing shows whether group offset sync was forgotten or is unwanted.
+func enableOrDeclareFix(f *flow.Flow) []repair.Fix {
+	enable, wait := repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "true"), repair.RestartToFirstCommitMs(f)
 	parts := finding.FixTextParts{
-		Paraphrase: "Enable group offset sync" + words.ApplyConfigHint +
+		Paraphrase: "Enable group offset sync" + repair.DeploymentPhrasesFor(f).ApplyConfigHint +
 			". A group is not synced while it has members on " + f.Target + ".",
 		Alternative: finding.RecordsOnlyAdvice(f.Name()),
 	}

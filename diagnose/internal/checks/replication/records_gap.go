@@ -29,15 +29,8 @@ func isJudgedForGaps(model *flow.Model, s flow.CheckSubject) bool {
 	return !asksAboutGroups && flow.MayBeReplicatedPartition(model, s)
 }
 
-var carriesGroupsCache flow.Cache[bool]
-
 // mayCarryGroups reports whether groups may move to the flow's target. They do so along a return flow, in a failback.
-func mayCarryGroups(f *flow.Flow) bool {
-	return carriesGroupsCache.PerFlow(f, func(f *flow.Flow) bool {
-		purpose := residence.PurposeOf(f)
-		return purpose.Kind != mm2.RecordsOnly || purpose.Basis == mm2.ByReturnFlow
-	})
-}
+func mayCarryGroups(f *flow.Flow) bool { return !residence.IsJudgedByRecordsAlone(f) }
 
 // findGap reports records that replication has passed and the target never got. While a group has yet to consume some,
 // the finding on that group stands for the partition.

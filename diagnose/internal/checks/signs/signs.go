@@ -34,15 +34,12 @@ type Sign struct {
 // Find returns the signs of a flow, in the order of MirrorMaker 2's work.
 func Find(f *flow.Flow) []Sign {
 	found := slices.Concat(sourceConnectorWithoutTasks(f), topicsWithoutLeader(f), topicsTakenForInternal(f), missingTargetTopics(f), rewoundSyncs(f))
-	if isOnlyForRecords(f) {
+	// In an active/standby pair, only the flow that leads away from the groups has offsets to translate.
+	leadsToActiveSide := f.IsGroupOffsetSyncOn() == tristate.No && f.ReverseFlow() != nil && f.ReverseFlow().IsGroupOffsetSyncOn() == tristate.Yes
+	if !residence.JudgesOffsets(f) || leadsToActiveSide {
 		return found
 	}
 	return slices.Concat(found, missingSyncs(f), expiringSyncs(f), checkpointConnectorWithoutTasks(f), missingCheckpoints(f), ofGroups(f))
-}
-
-// isOnlyForRecords reports whether the flow is the way back of an active/standby pair, which has no offsets to translate.
-func isOnlyForRecords(f *flow.Flow) bool {
-	return residence.MayBeReturnFlow(f) || f.IsGroupOffsetSyncOn() == tristate.No && f.ReverseFlow() != nil && f.ReverseFlow().IsGroupOffsetSyncOn() == tristate.Yes
 }
 
 func (s Sign) Finding() *finding.Finding {

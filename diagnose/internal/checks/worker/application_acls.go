@@ -9,21 +9,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var applicationACLs = check.Check{
 	Code:       codes.ApplicationACLMissing,
-	Applies:    mayServeFailover,
+	Applies:    func(_ *flow.Model, s flow.CheckSubject) bool { return wereACLsRequested(s.Flow.Dst) },
 	SkipReason: accessUndecidedReason,
 }.OnFlow(findRefusedApplications)
-
-// mayServeFailover is false for a flow without checkpoints, which replicates only records.
-func mayServeFailover(_ *flow.Model, s flow.CheckSubject) bool {
-	replicatesOnlyRecords := isDisabled(s.Flow, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
-	return wereACLsRequested(s.Flow.Dst) && !replicatesOnlyRecords
-}
 
 func accessUndecidedReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if compared := failoverAccessOf(s.Flow); len(compared.Refused) == 0 {

@@ -7,6 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 // retiredFlow is a flow that is stopped after its groups have left the source.
@@ -18,10 +21,13 @@ func (p retiredFlow) Finding() *finding.Finding {
 		Title:    "The flow is stopped, and its groups have left " + f.Source,
 		Severity: finding.Info,
 		Kind:     "retired",
-		Notice:   f.Name() + " is stopped, as expected after a move; see mm2doctor cutover status",
+		Notice:   f.Name() + " is stopped, as expected after a move",
 		Cause: fmt.Sprintf("%s is stopped, and no group that it covers is known to be left on %s",
 			f.Name(), f.Source),
 		Consequence: fmt.Sprintf("Whatever is produced on %s from now on does not reach %s.", f.Source, f.Target),
+	}
+	if mayHaveHistory(f) {
+		fd.Notice += "; see mm2doctor cutover status"
 	}
 	fd.AddEvidence("groups on "+f.Target, len(r.MovedGroups))
 	switch {
@@ -45,13 +51,25 @@ func (p retiredFlow) Finding() *finding.Finding {
 
 func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	text := "Keep the flow stopped."
+	keep := repair.Fix{Mode: mm2.ModeKafka, Text: "Keep the flow stopped."}
+	if mayHaveHistory(f) {
+		keep.Steps = []repair.Step{repair.CutoverStatusStep(f)}
+	}
+	fixes := []repair.Fix{keep}
 	if !f.Retirement.IsAccountedFor {
-		text = fmt.Sprintf("If the flow was stopped after a failover, keep it stopped, or old records would arrive "+
-			"after newer ones. Otherwise start the flow again, so that the remaining records reach %s.", f.Target)
+		fixes = answersOnProduction(f, nil)
+	}
+	if !f.Retirement.IsAccountedFor && mayHaveHistory(f) { // cutover status has the next steps, such as saving the records
+		fixes[0].Text, fixes[0].Steps = "keep the flow stopped, or old records would arrive after newer ones.", keep.Steps
 	}
 	if f.Retirement.MayRewindGroups {
-		text += " Stop its checkpoint connector, or add the groups to groups.exclude."
+		fixes[0].Text += " Stop its checkpoint connector, or add the groups to groups.exclude."
+		fixes[0].Effects = repair.OnConnectors(gate.Stop, f, flow.CheckpointConnectorClass)
 	}
-	return repair.KafkaFix(text, 0, repair.CutoverStatusStep(f))
+	return fixes
+}
+
+// mayHaveHistory allows for a history that was not given: a return flow is mostly of cutover's making.
+func mayHaveHistory(f *flow.Flow) bool {
+	return f.Moves != nil || f.ReverseFlow() != nil || residence.MayBeReturnFlow(f)
 }

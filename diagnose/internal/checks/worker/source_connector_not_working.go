@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -26,6 +27,9 @@ var sourceConnector = check.Check{
 func findStoppedReplication(f *flow.Flow) check.Problem {
 	if f.Retirement != nil {
 		return retiredFlow{f}
+	}
+	if isStoppedAfterDeparture(f) {
+		return flowBeingLeft{f, residence.DepartureOf(f)}
 	}
 	if why := activity.ConnectorDownReason(f, flow.SourceConnectorClass); why != "" {
 		return stoppedSourceConnector{flow: activity.DownConnector(f, flow.SourceConnectorClass), why: why}
@@ -59,13 +63,17 @@ func (p stoppedWithSource) Finding() *finding.Finding {
 }
 
 func (p stoppedWithSource) Fixes(check.MergedFinding) []repair.Fix {
-	return repair.KafkaFix("Start MirrorMaker 2 once "+p.flow.Source+" is reachable, unless the groups have failed over.", 0)
+	f := p.flow
+	return []repair.Fix{{
+		Mode: mm2.ModeKafka, If: gate.ProductionStillOn(f.Source),
+		Text: "start MirrorMaker 2 once " + f.Source + " is reachable.", Effects: repair.OnFlow(gate.Start, f),
+	}}
 }
 
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
 func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if f.Retirement != nil || activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
+	if f.Retirement != nil || isStoppedAfterDeparture(f) || activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		return nil
 	}
 	switch liveness, _ := activity.Liveness(f); liveness {

@@ -1,0 +1,34 @@
+package engine
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// nameInferredMoves adds to the summary what is at stake if a move that nobody has confirmed was a test.
+func nameInferredMoves(r *finding.Report) {
+	var groups []string
+	skipped := finding.CountBetween(0, 0)
+	for _, g := range r.Groups {
+		if isInOutcome := outcome.Rank(g.Outcome) >= outcome.Rank(finding.OutcomeUnknown); g.SkippedIfTest != nil && !isInOutcome {
+			groups = append(groups, g.Group)
+			skipped.Add(g.SkippedIfTest)
+		}
+	}
+	if len(groups) == 0 {
+		return
+	}
+	if !skipped.IsExact() {
+		skipped.Min = 0 // the proved minimum is far too low, and would play the risk down
+	}
+	s := &r.Summary
+	note := fmt.Sprintf("the move of %s is only inferred: if that was a test, a failover skips %s",
+		flow.JoinTruncated(groups, 3), skipped.WithNoun("record"))
+	s.Text += "; " + note
+	s.Detail = strings.TrimPrefix(s.Detail+"; "+note, "; ") + ". To settle that, declare the group's home under homes: in " +
+		".mm2doctor.yaml, and run this command again"
+}

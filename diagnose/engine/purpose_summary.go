@@ -1,0 +1,148 @@
+package engine
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// This file words the summary of flows that are no ordinary standby. The verdict would promise too much without that.
+
+// unjudgedOffsets says why no group is expected to resume along a flow whose records are all that is judged. It returns "" for
+// any other flow, and for a return flow, whose groups still show whether their records arrive.
+func (e *engine) unjudgedOffsets(f *flow.Flow, r *finding.Report) (why string) {
+	hasGroup := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
+	if hasGroup || f.Retirement != nil || residence.IsReturnFlow(f) || f.Model.IsForMove || !e.isWhole {
+		return ""
+	}
+	isIgnored := func(c *candidate) bool {
+		isSwitchedOff := c.finding.Code == codes.CheckpointConnectorNotWorking || c.finding.Code == codes.GroupOffsetSyncDisabled
+		return c.subject.Flow == f && isSwitchedOff && c.rootCause().acceptReason != ""
+	}
+	switch p := residence.PurposeOf(f); {
+	case f.SelectedByFlag.Groups && p.IsOptedOutOfOffsets():
+		return ""
+	case p.NoOffsetsBy == mm2.ByDeclaration:
+		return "as declared"
+	case p.NoOffsetsBy == mm2.BySettings:
+		return "as their sync is off"
+	case slices.ContainsFunc(e.candidates, isIgnored):
+		return "as their findings are ignored"
+	}
+	return ""
+}
+
+// addRecordsOfFlows sets Records on each flow whose records are all that is judged.
+func (e *engine) addRecordsOfFlows(r *finding.Report, topics []flow.NamePattern) {
+	for i, f := range e.model.Flows {
+		if why := e.unjudgedOffsets(f, r); why != "" {
+			r.Flows[i].Records, r.Flows[i].UnjudgedOffsets = new(outcome.RecordsOf(f, topics)), why
+		}
+	}
+}
+
+// nameFlowPurposes adds to the summary which flows sync no offsets or are stopped.
+func nameFlowPurposes(model *flow.Model, r *finding.Report) {
+	s := &r.Summary
+	var notes []string
+	for i, f := range model.Flows {
+		switch info := &r.Flows[i]; {
+		case f.Retirement != nil, isLeftInOrder(f):
+			notes = append(notes, f.Name()+" is stopped")
+		case residence.IsReturnFlow(f):
+			notes = append(notes, f.Name()+" "+outcome.SyncsNoOffsets)
+		case info.Records != nil && len(model.Flows) == 1:
+			setSummaryText(s, describeArrival(info), "; ", info.Records.Detail())
+		case info.Records != nil:
+			notes = append(notes, strings.TrimSuffix(f.Name()+": "+describeArrival(info)+"; "+info.Records.Detail(), "; "))
+		}
+	}
+	note := strings.Join(notes, "; ")
+	switch {
+	case note == "":
+	case s.ExpectedGroups == 0 && areAllForRecords(r):
+		setSummaryText(s, summarizeArrival(r.Flows), "; ", note)
+	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
+		setSummaryText(s, note, "", "")
+	default:
+		s.Text += "; " + note
+		s.Detail = strings.TrimPrefix(s.Detail+"; "+note, "; ")
+	}
+}
+
+func describeArrival(f *finding.FlowInfo) string {
+	return f.Records.Headline() + "; offsets are not judged, " + f.UnjudgedOffsets
+}
+
+func areAllForRecords(r *finding.Report) bool {
+	return !slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool { return f.Records == nil })
+}
+
+func summarizeArrival(flows []finding.FlowInfo) string {
+	if slices.ContainsFunc(flows, finding.FlowInfo.MayLackRecords) {
+		return "not all records are seen to arrive; offsets are not judged"
+	}
+	return "the records of all partitions arrive; offsets are not judged"
+}
+
+// needsNoGroups reports whether the flows can be healthy although no group is expected to resume along any: each is
+// retired, is for records alone, is a return flow that was seen running, or has handed its consumed topics over to a return flow.
+func needsNoGroups(model *flow.Model, r *finding.Report) bool {
+	isUnexplained := func(f *flow.Flow) bool {
+		if f.Retirement != nil || r.Flows[slices.Index(model.Flows, f)].Records != nil {
+			return false
+		}
+		if residence.IsReturnFlow(f) {
+			liveness, _ := activity.Liveness(f)
+			_, hasWritten := activity.LastActivity(f)
+			return liveness != activity.LivenessRunning && !hasWritten
+		}
+		isKept := func(row flow.GroupPartition) bool { return !activity.MayBeReplicatedBack(f, row.Topic) }
+		opposite := f.ReverseFlow()
+		hasReturnFlow := opposite != nil && residence.IsReturnFlow(opposite)
+		return !hasReturnFlow || len(f.GroupPartitions) == 0 || slices.ContainsFunc(f.GroupPartitions, isKept)
+	}
+	return len(model.Flows) > 0 && !slices.ContainsFunc(model.Flows, isUnexplained)
+}
+
+// describeUnusedStages rewords the stages that a retired flow, or one without group offsets, does not have.
+func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
+	first, text := finding.StageReplication, "the flow is stopped"
+	isOptedOut := f.Retirement == nil && residence.IsJudgedByRecordsAlone(f)
+	if f.Retirement == nil {
+		if !residence.IsReturnFlow(f) && !isOptedOut {
+			return
+		}
+		first, text = finding.StageCheckpoints, "not used: the flow syncs no offsets"
+	}
+	for i := range stages[first:] {
+		if s := &stages[int(first)+i]; s.Status == "ok" || s.Status == "unknown" && isOptedOut {
+			s.Status, s.Label = "ok", finding.LabelNothingChecked
+			s.SetText("", text)
+		}
+	}
+}
+
+// describeReplication replaces the count of consumed topics in the first stage of each flow whose records are all that is judged.
+func describeReplication(r *finding.Report) {
+	for _, f := range r.Flows {
+		i := slices.IndexFunc(r.Stages, func(s finding.StageStatus) bool { return s.Flow == f.Name && s.Stage == finding.StageReplication })
+		if f.Records == nil || i < 0 || r.Stages[i].Status != "ok" {
+			continue
+		}
+		stage := &r.Stages[i]
+		stage.Label = ""
+		stage.SetCounts("", finding.CountWithNoun(f.Records.Topics, "replicated topic"))
+		if f.MayLackRecords() {
+			stage.Status = "unknown"
+			stage.SetText("", f.Records.Headline())
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package worker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
+)
+
+// isStoppedAfterDeparture reports whether replication has stopped, or may have, while production appears to be on the target.
+// A failed task and a lost source have findings of their own, which name the cause.
+func isStoppedAfterDeparture(f *flow.Flow) bool {
+	hasOtherCause := activity.FailureOf(f, flow.SourceConnectorClass) != "" || f.Src.ConnectionFailure != nil
+	return residence.DepartureOf(f) != nil && activity.MayBeStopped(f) && !hasOtherCause && !f.Model.IsForMove
+}
+
+// flowBeingLeft is a stopped flow whose groups, or some of them, consume on the target, although no move is recorded.
+type flowBeingLeft struct {
+	flow      *flow.Flow
+	departure *residence.Departure
+}
+
+func (p flowBeingLeft) Finding() *finding.Finding {
+	f, d := p.flow, p.departure
+	fd := &finding.Finding{Cause: p.describeStop() + ". " + p.describeDeparture(), Consequence: p.describeLeftBehind()}
+	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) == "" {
+		fd.Slug = slugs.MM2NotRunning
+	}
+	fd.AddEvidence("groups on "+f.Target, len(d.Groups))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, d.Groups[0]), repair.DescribeGroupCommand(f.Src, d.Groups[0]))
+	switch stranded := groupsOfRows(strandedRows(f)); {
+	case d.IsOrderly && len(stranded) == 0:
+		fd.Title, fd.Severity, fd.Kind = "The flow is stopped, and production has moved to "+f.Target, finding.Info, "retired"
+		fd.Notice = f.Name() + " is stopped, as expected during a move; no record is left on " + f.Source
+	case d.IsOrderly:
+		fd.Title, fd.Severity = "The flow is stopped, and has left groups without a current offset", finding.Warning
+	case activity.IsCertainlyStopped(f):
+		fd.Title = "Replication has stopped, and production may have moved to " + f.Target
+	default:
+		fd.Title = "MirrorMaker 2 may be stopped, and production may have moved to " + f.Target
+		fd.Severity, fd.Kind = finding.Warning, finding.KindTransient
+	}
+	return fd
+}
+
+func (p flowBeingLeft) describeStop() string {
+	_, silence := activity.Liveness(p.flow)
+	return cmp.Or(activity.SourceConnectorDownReason(p.flow), silence, activity.SignOfStop(p.flow), "the flow is disabled")
+}
+
+func (p flowBeingLeft) describeDeparture() string {
+	f, d := p.flow, p.departure
+	text := fmt.Sprintf("Consumers of %s have run on %s", flow.JoinTruncated(d.Groups, 3), f.Target)
+	if d.HasOwnRecords {
+		text += ", which has new records of its own"
+	}
+	if ms := f.MsSincePreviousSnapshot(); ms > 0 && !d.IsOrderly {
+		text += fmt.Sprintf(". In %s, %s got no new record or commit", finding.FormatAge(ms), f.Source)
+	}
+	return text
+}
+
+func (p flowBeingLeft) describeLeftBehind() string {
+	f, count := p.flow, p.departure.Unreplicated
+	left := count.WithNoun("unreplicated record")
+	if count.IsZeroCount() {
+		left = "no unreplicated record"
+	}
+	if stranded := groupsOfRows(strandedRows(f)); len(stranded) > 0 {
+		left += fmt.Sprintf(", and %s without a current offset on %s", flow.JoinTruncated(stranded, 3), f.Target)
+	}
+	return fmt.Sprintf("Left on %s: %s.", f.Source, left)
+}
+
+func (p flowBeingLeft) Fixes(check.MergedFinding) []repair.Fix {
+	f, stranded := p.flow, strandedRows(p.flow)
+	switch {
+	case !p.departure.IsOrderly:
+		return answersOnProduction(f, stranded)
+	case len(stranded) == 0:
+		return repair.KafkaFix("Keep the flow stopped, and start the remaining consumers on "+f.Target+" once they have stopped on "+f.Source+".", 0)
+	}
+	text := fmt.Sprintf("Keep the flow stopped. Before such a group starts on %s, stop it on %s and set its offsets. An abandoned "+
+		"group needs nothing: this warning ends when it is deleted on %[2]s, or its offsets expire.", f.Target, f.Source)
+	return repair.KafkaFix(text, 0, translateSteps(f, stranded)...)
+}
+
+// strandedRows returns the partitions in which a group that has not moved lacks a safe and recent offset on the target, and
+// MirrorMaker 2 will not give it one.
+func strandedRows(f *flow.Flow) []flow.GroupPartition {
+	if !activity.AreCheckpointsAtRest(f) || !residence.JudgesOffsets(f) {
+		return nil
+	}
+	d := residence.DepartureOf(f)
+	return check.RowsWhere(f.GroupPartitions, func(row flow.GroupPartition) bool {
+		if row.Part < 0 || slices.Contains(d.Groups, row.Group) || !row.KnownToPassCheckpointFilters() || outcome.LeftoverOf(row) != outcome.NoLeftover {
+			return false
+		}
+		predicted := outcome.Predict(row).Outcome
+		lacksOffset := predicted == finding.OutcomeNoOffset && !row.SourcePartition().OrZero().IsEmpty()
+		return lacksOffset || predicted == finding.OutcomeResumes && outcome.ExceedsDuplicatesLimit(row)
+	})
+}
+
+func groupsOfRows(rows []flow.GroupPartition) (groups []string) {
+	for _, row := range rows {
+		groups = append(groups, row.Group)
+	}
+	return sorted.Set(groups)
+}
+
+// translateSteps covers all offsets of the groups, which are about to move.
+func translateSteps(f *flow.Flow, rows []flow.GroupPartition) []repair.Step {
+	var args []string
+	for _, group := range groupsOfRows(rows) {
+		args = append(args, "--group", flow.QuotePattern(group))
+	}
+	if len(args) == 0 {
+		return nil
+	}
+	return []repair.Step{repair.ManualStep{
+		Text:             "set the offsets of the groups that have yet to move; the command shows its plan and asks before it writes",
+		Command:          repair.TranslateCommand(f, append(args, "--apply", "")...),
+		Undo:             "run mm2doctor translate rollback with the journal named in the output",
+		SetsExactOffsets: true,
+		Effects:          repair.OnGroups(gate.Set, f.Target, groupsOfRows(rows)...),
+	}}
+}
+
+// answersOnProduction gives a fix to each answer, since only the operator knows whether the consumers on the target are the real
+// ones. The likelier answer comes first: producers on the target speak for a move.
+func answersOnProduction(f *flow.Flow, stranded []flow.GroupPartition) []repair.Fix {
+	start := repair.Fix{
+		If:     gate.ProductionStillOn(f.Source),
+		Text:   "start the flow again, and check its log for why it stopped.",
+		WaitMs: resumeWaitMs(f),
+		Steps:  []repair.Step{repair.RestartStep{flow.SourceConnectorClass}},
+	}
+	switch {
+	case activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "":
+		start.Text, start.Steps = "resume the flow.", []repair.Step{repair.ResumeStep(flow.SourceConnectorClass)}
+	case activity.IsStoredAsDisabled(f):
+		start.Text, start.Steps, start.Effects = "enable the flow again, and restart MirrorMaker 2.", nil, repair.OnFlow(gate.Start, f)
+	case activity.HaveWorkersLeft(f), activity.IsWorkerSilent(f): // no REST API would answer a restart
+		start.Text, start.Steps, start.Effects = "start MirrorMaker 2's workers again.", nil, repair.OnFlow(gate.Start, f)
+	}
+	if d := residence.DepartureOf(f); d != nil && !d.HasOwnRecords && f.Retirement == nil {
+		return []repair.Fix{start, stayOnTargetFix(f, stranded)}
+	}
+	return []repair.Fix{stayOnTargetFix(f, stranded), start}
+}
+
+func stayOnTargetFix(f *flow.Flow, stranded []flow.GroupPartition) repair.Fix {
+	fix := repair.Fix{
+		Mode: mm2.ModeKafka,
+		If:   gate.ProductionMovedTo(f.Target),
+		Text: "keep " + f.Name() + " stopped, or old records would arrive after newer ones.",
+	}
+	if f.Retirement == nil {
+		fix.Text += fmt.Sprintf(" Put `homes: {\"*\": %s}` in .mm2doctor.yaml.", f.Target)
+	}
+	fix.Text += " To move back, see mm2doctor explain way-back."
+	if !unreplicatedOf(f).IsZeroCount() {
+		fix.Steps = []repair.Step{repair.ManualStep{
+			Text: "save the records that never reached " + f.Target,
+			Command: repair.MM2DoctorCommand("compare", repair.MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source+":"+f.Target),
+				"--export lost.jsonl"),
+		}}
+	}
+	fix.Steps = append(fix.Steps, translateSteps(f, stranded)...)
+	return fix
+}
+
+func unreplicatedOf(f *flow.Flow) *finding.CountRange {
+	if f.Retirement != nil {
+		return f.Retirement.Unreplicated
+	}
+	return residence.DepartureOf(f).Unreplicated
+}

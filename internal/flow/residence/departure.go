@@ -1,0 +1,112 @@
+package residence
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// Departure is what the clusters show of a move that no history records: groups of the source consume on the target, and
+// nothing new is seen on the source. A standby that has crashed while a test consumer runs can look the same.
+type Departure struct {
+	Groups []string // those that have arrived on the target, sorted
+	// HasOwnRecords is set if producers appear to write the flow's topics on the target. A test consumer does not.
+	HasOwnRecords bool
+	// Unreplicated counts the records that are left on the source. It is nil if that is unknown.
+	Unreplicated *finding.CountRange
+	// IsOrderly is set if the stop is no fault: it may be deliberate, no record waits, and producers have moved too.
+	IsOrderly bool
+}
+
+var departureCache flow.Cache[*Departure]
+
+// DepartureOf returns nil unless production appears to have left the flow's source. The result must not be modified.
+func DepartureOf(f *flow.Flow) *Departure { return departureCache.PerFlow(f.Whole(), findDeparture) }
+
+func findDeparture(f *flow.Flow) *Departure {
+	// Where each cluster is the other's standby, or records are brought back, groups on the target are at home.
+	if HasRecordedFailover(f) || MayBeReturnFlow(f) || IsTwoWay(f) {
+		return nil
+	}
+	isStopped := activity.MayBeStopped(f) || MayHaveLostSource(f)
+	// A flow that runs is in question only if the source still lists a group's members, as it does just after its return.
+	hasMembersOnBoth := func(g snapshot.Group) bool { return f.Src.GroupHasMembers(g.ID) && f.Dst.GroupHasMembers(g.ID) }
+	if !isStopped && !slices.ContainsFunc(f.Src.Groups().OrZero(), hasMembersOnBoth) {
+		return nil
+	}
+	ids, _ := groupsSeenOnSource(f)
+	d := &Departure{Groups: slices.DeleteFunc(ids, func(id string) bool { return !hasArrived(f, id) })}
+	partitions := replicatedPartitions(f)
+	if len(d.Groups) == 0 || slices.ContainsFunc(partitions, isBeingProducedTo) {
+		return nil
+	}
+	d.HasOwnRecords, d.Unreplicated = hasOwnRecordsOnTarget(f, partitions, d.Groups), countLeftOnSource(f, partitions)
+	d.IsOrderly = mayBeStoppedOnPurpose(f) && d.HasOwnRecords && d.Unreplicated.IsZeroCount() && !f.Model.IsForMove
+	// After an orderly stop, the groups that have yet to move may go on until they have consumed what the source has.
+	if hasNewCommitOnSource(f) && !d.IsOrderly || !isStopped && !d.HasOwnRecords {
+		return nil
+	}
+	return d
+}
+
+// hasArrived reports whether a group's consumers work on the target, or did so last. A declared home does not count against
+// that, since nobody edits it during an outage.
+func hasArrived(f *flow.Flow, group string) bool {
+	if f.Drills.Of(group).IsUnderWay() {
+		return false
+	}
+	return f.Dst.GroupHasMembers(group) || Of(f, group).Home == OnTarget || slices.ContainsFunc(f.SourceRowsOf(group), mayHaveConsumedLastOnTarget)
+}
+
+// mayHaveConsumedLastOnTarget takes a later checkpoint for a sign that the group has gone on on the source, as after a drill.
+func mayHaveConsumedLastOnTarget(row flow.GroupPartition) bool {
+	committed := row.TargetCommit().OrZero().Time
+	return mayBeUsedOnTarget(row) && (committed == 0 || committed > row.CheckpointTime())
+}
+
+func hasNewCommitOnSource(f *flow.Flow) bool {
+	hasAdvanced := func(row flow.GroupPartition) bool {
+		_, hasChanged := row.PreviousSourceOffset()
+		return hasChanged && f.IsReplicatedTopic(row.Topic)
+	}
+	return f.InPreviousSnapshot() != nil && slices.ContainsFunc(f.Src.Groups().OrZero(), func(g snapshot.Group) bool {
+		return slices.ContainsFunc(f.SourceRowsOf(g.ID), hasAdvanced)
+	})
+}
+
+// hasOwnRecordsOnTarget reports whether a replicated topic has records on the target that did not come from the source.
+func hasOwnRecordsOnTarget(f *flow.Flow, partitions []flow.GroupPartition, groups []string) bool {
+	return slices.ContainsFunc(partitions, func(row flow.GroupPartition) bool {
+		if row.TargetTopicName == row.Topic {
+			return hasSurplusOnTarget(row)
+		}
+		// An old topic of the same name shows nothing, so a group must have consumed from it.
+		return slices.ContainsFunc(groups, func(group string) bool {
+			return f.Dst.CommittedOffset(group, row.Topic, row.Part).OrZero().Offset > 0
+		})
+	})
+}
+
+// hasSurplusOnTarget reports whether the target's log has grown by more than replication explains: beyond the source's since the
+// newest offset sync, or at all while replication is down. Exactly-once adds transaction markers (KIP-618).
+func hasSurplusOnTarget(row flow.GroupPartition) bool {
+	targetEnd, isKnown := row.TargetLogEndOffset()
+	if earlier, exists := row.InPreviousSnapshot(); exists && isKnown && activity.IsReplicationDown(earlier.Flow) {
+		if before, wasKnown := earlier.TargetLogEndOffset(); wasKnown && targetEnd > before {
+			return true
+		}
+	}
+	syncs := row.SyncSummary().OrZero()
+	sourceEnd, hasSourceEnd := row.SourcePartition().OrZero().End.Value()
+	if syncs == nil || !isKnown || !hasSourceEnd {
+		return false
+	}
+	sinceSync := sourceEnd - syncs.Newest.Upstream
+	if row.Flow.MayUseExactlyOnce() {
+		sinceSync *= 2 // at most one marker follows each record
+	}
+	return targetEnd-syncs.Newest.Downstream > sinceSync
+}
