@@ -159,6 +159,7 @@ func TestApplicationACLsAreCompared(t *testing.T) {
 			for _, configs := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&f.FileConfig, &f.RunningConfig} {
 				flows.EditFact(configs, func(c *snapshot.ConnectorConfigs) {
 					flows.SetConfig(&c.Checkpoint, "emit.checkpoints.enabled", "false")
+					flows.SetConfig(&c.Checkpoint, "sync.group.offsets.enabled", "false")
 				})
 			}
 		}},

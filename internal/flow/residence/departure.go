@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Departure is what the clusters show of a move that no history records: groups of the source consume on the target, and
@@ -38,7 +39,7 @@ func findDeparture(f *flow.Flow) *Departure {
 		return nil
 	}
 	ids, _ := groupsSeenOnSource(f)
-	d := &Departure{Groups: slices.DeleteFunc(ids, func(id string) bool { return !hasArrived(f, id) })}
+	d := &Departure{Groups: sorted.Set(slices.DeleteFunc(ids, func(id string) bool { return !hasArrived(f, id) }))}
 	partitions := replicatedPartitions(f)
 	if len(d.Groups) == 0 || slices.ContainsFunc(partitions, isBeingProducedTo) {
 		return nil
@@ -46,7 +47,11 @@ func findDeparture(f *flow.Flow) *Departure {
 	d.HasOwnRecords, d.Unreplicated = hasOwnRecordsOnTarget(f, partitions, d.Groups), countLeftOnSource(f, partitions)
 	d.IsOrderly = mayBeStoppedOnPurpose(f) && d.HasOwnRecords && d.Unreplicated.IsZeroCount() && !f.Model.IsForMove
 	// After an orderly stop, the groups that have yet to move may go on until they have consumed what the source has.
-	if hasNewCommitOnSource(f) && !d.IsOrderly || !isStopped && !d.HasOwnRecords {
+	showsUse := func(g snapshot.Group) bool {
+		mayDrain := d.IsOrderly && !sorted.Contains(d.Groups, g.ID)
+		return !mayDrain && hasNewCommitOnSource(f, g.ID)
+	}
+	if slices.ContainsFunc(f.Src.Groups().OrZero(), showsUse) || !isStopped && !d.HasOwnRecords {
 		return nil
 	}
 	return d
@@ -67,14 +72,12 @@ func mayHaveConsumedLastOnTarget(row flow.GroupPartition) bool {
 	return mayBeUsedOnTarget(row) && (committed == 0 || committed > row.CheckpointTime())
 }
 
-func hasNewCommitOnSource(f *flow.Flow) bool {
+func hasNewCommitOnSource(f *flow.Flow, group string) bool {
 	hasAdvanced := func(row flow.GroupPartition) bool {
 		_, hasChanged := row.PreviousSourceOffset()
 		return hasChanged && f.IsReplicatedTopic(row.Topic)
 	}
-	return f.InPreviousSnapshot() != nil && slices.ContainsFunc(f.Src.Groups().OrZero(), func(g snapshot.Group) bool {
-		return slices.ContainsFunc(f.SourceRowsOf(g.ID), hasAdvanced)
-	})
+	return f.InPreviousSnapshot() != nil && slices.ContainsFunc(f.SourceRowsOf(group), hasAdvanced)
 }
 
 // hasOwnRecordsOnTarget reports whether a replicated topic has records on the target that did not come from the source.

@@ -61,5 +61,7 @@ func mayHaveLeftSource(row flow.GroupPartition) bool {
 	_, hasAdvanced := row.PreviousSourceOffset()
 	hasCommitted := hasAdvanced || commit.Time > row.Flow.Model.SnapshotStartMs-LeftoverMembersMs
 	hasNewLeader := row.SourcePartition().OrZero().LeaderEpoch.OrZero() > max(0, commit.LeaderEpoch)
-	return !hasCommitted && (hasNewLeader || row.ActiveOnTarget() || WasConsumedOnTarget(row) && mayHaveConsumedLastOnTarget(row))
+	// After a recorded failover, members beside stopped consumers on the target are what disputes it.
+	hasStoppedOnTarget := !HasRecordedFailover(row.Flow) && WasConsumedOnTarget(row) && mayHaveConsumedLastOnTarget(row)
+	return !hasCommitted && (hasNewLeader || row.ActiveOnTarget() || hasStoppedOnTarget)
 }
