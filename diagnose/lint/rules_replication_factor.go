@@ -344,12 +344,6 @@ func (p lowFactor) describe() draft {
 	if p.addresses <= 1 {
 		hint = fmt.Sprintf("other topics have a replication factor of %d", p.highestOnTarget)
 	}
-	fixes := p.resizeFix(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestOnTarget, 2))
-	const existing = " Existing topics keep their one replica; add more with kafka-reassign-partitions.sh."
-	fixes[0].text = sentence(fixes[0].text) + existing
-	if fallback := fixes[0].fallback; fallback != nil {
-		fallback.text += existing
-	}
 	return draft{
 		slug:             slugs.ReplicationFactorLow,
 		severity:         severity,
@@ -359,8 +353,24 @@ func (p lowFactor) describe() draft {
 		cause: fmt.Sprintf("%s is 1, although %s. A topic with one replica is lost if its broker is "+
 			"lost.", p.key, hint),
 		consequence: consequenceOfLoss[p.role],
-		fixes:       fixes,
+		fixes:       p.fixes(),
 	}
+}
+
+// fixes never sets more replicas than the cluster has addresses. Another topic's factor does not count the brokers: it
+// may be the mistake.
+func (p lowFactor) fixes() []remedy {
+	const existing = " Existing topics keep their one replica; add more with kafka-reassign-partitions.sh."
+	if p.addresses <= 1 {
+		return p.flow.setup.textOnlyFix("How many brokers does %s have? With one, keep this line, and lower the other factors "+
+			"there to 1. With more, raise %s to their number, up to %d.%s", p.cluster, p.writtenKey(), p.highestOnTarget, existing)
+	}
+	fixes := p.resizeFix(min(p.addresses, max(mm2.RecommendedReplicationFactor, p.highestOnTarget)))
+	fixes[0].text = sentence(fixes[0].text) + existing
+	if fallback := fixes[0].fallback; fallback != nil {
+		fallback.text += existing
+	}
+	return fixes
 }
 
 type highFactor struct{ replicationFactor }
