@@ -25,7 +25,7 @@ type currentCommitKind int
 
 const (
 	unexplainedCommit    currentCommitKind = iota // nothing suggests that the commit is right
-	commitWithinBounds                            // it is within the bounds of the translation, so it may be right
+	commitWithinBounds                            // it is within the bounds of the translation, and the group has had no members there
 	standbyCommit                                 // no consumer has made it, and it cannot be verified without the source
 	commitBeyondOldEpoch                          // it is right unless the source log was truncated
 )
@@ -73,6 +73,8 @@ func (d *Draft) kindOfCurrentCommit(x *rowDraft) currentCommitKind {
 		return unexplainedCommit
 	case row.RewindsOnlyStandby:
 		return standbyCommit
+	case x.owner.hadMembersOnTarget(): // the consumers of a drill commit within the bounds too
+		return unexplainedCommit
 	case hasOwnBounds && row.CurrentCommit.Offset <= row.Bound[1]:
 		return commitWithinBounds
 	}

@@ -243,9 +243,9 @@ func (w wouldRewind) advice(d *Draft) advice {
 		return advise("Add %s. The group has had no members on %s, so its offset there comes from a tool or MirrorMaker 2, "+
 			"and cannot be proved without %s. The lower offset only causes duplicates", option.AllowRewind, d.to.Alias, d.from.Alias)
 	case commitWithinBounds:
-		return advise("%d may be correct: the translated offset is between %d and %d. Keep it if translate, follow or a "+
-			"consumer on %s committed it; to be sure that nothing is skipped, use %s",
-			r.CurrentCommit.Offset, *r.TargetOffset, r.Bound[1], d.to.Alias, option.AllowRewind)
+		return advise("Add %s, which skips nothing. The translated offset is between %d and %d, so %d may be correct, "+
+			"but keep it only if translate or follow committed it. Otherwise it may skip %s",
+			option.AllowRewind, *r.TargetOffset, r.Bound[1], r.CurrentCommit.Offset, w.recordsBetween())
 	}
 	return advise("If the group has failed over and really processed these records on %s, do not rewind it. "+
 		"Add %s if a failover drill or MirrorMaker 2 committed a wrong offset, or if the group was rewound on %s. "+
