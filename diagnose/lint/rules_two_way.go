@@ -60,6 +60,10 @@ func (p twoWayGroupSync) describe() draft {
 		}
 		return key + " = false for " + f.Name()
 	}
+	generations := func(f *flow) mm2.TranslationGenerationSet {
+		return mm2.ExactVersionRange(f.setup.version).Generations()
+	}
+	overwrite := mm2.OverwriteByTwoWaySync(p.first.Policy(), p.second.Policy(), generations(p.first)|generations(p.second))
 	return draft{
 		slug:           slugs.TwoWayGroupSync,
 		severity:       finding.Warning,
@@ -67,10 +71,10 @@ func (p twoWayGroupSync) describe() draft {
 		otherLocations: []location{other},
 		flow:           p.first.Name(),
 		bugs:           []string{"KAFKA-18995"},
-		cause: fmt.Sprintf("%s and %s sync the offsets of the same groups. MirrorMaker 2 does not know which cluster is ahead "+
-			"(KAFKA-18995, open), so the flow into the cluster where a group runs commits translations of older offsets.",
-			p.first.Name(), p.second.Name()),
-		consequence: "A group that is briefly inactive can be rewound on the cluster where it runs.",
+		cause: fmt.Sprintf("%s and %s sync the offsets of the same groups, and MirrorMaker 2 does not know which cluster is ahead "+
+			"(KAFKA-18995, open). %s", p.first.Name(), p.second.Name(),
+			finding.DescribeTwoWayOverwrite(overwrite, p.first.topicPrefix()+"TOPIC", p.first.Target)),
+		consequence: "Such a group skips records, or consumes them again.",
 		fixes: p.second.setup.textOnlyFix("Sync group offsets in one direction only. While the groups run on %s, set %s. "+
 			"While they run on %s, set %s instead.", p.first.Source, turnOff(p.second), p.second.Source, turnOff(p.first)),
 	}

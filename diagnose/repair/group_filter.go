@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -55,4 +56,12 @@ func groupsExcludeStep(f, own *flow.Flow, patterns []string) Step {
 
 func groupsExcludeFix(f *flow.Flow, steps []Step, text string) Fix {
 	return Fix{Flow: f, Text: text + DeploymentPhrasesFor(f).ApplyConfigHint + ".", WaitMs: RestartToFirstCommitMs(f), Steps: steps}
+}
+
+// AskForHomeFix takes the place of a change of the group filters of two opposite flows, while the group's home is unknown.
+func AskForHomeFix(f *flow.Flow, group string) Fix {
+	fix := SettleHomeFix(f, group)
+	fix.Text = fmt.Sprintf("Where does %s run? Declare that in .mm2doctor.yaml, as homes: {%q: %s}, or with %s, or with "+
+		"[%[3]s, %[4]s] if each cluster has its own. Change no group filter until then.", group, flow.QuotePattern(group), f.Source, f.Target)
+	return fix
 }

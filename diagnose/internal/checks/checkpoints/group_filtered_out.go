@@ -64,7 +64,21 @@ func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
 	if len(excluded) == 0 {
 		return nil
 	}
-	return excludedGroups{f, excluded}
+	mayBeRight := func(group string) bool { return mayLiveOnTarget(f, group) }
+	if wrong := slices.DeleteFunc(slices.Clone(excluded), mayBeRight); len(wrong) > 0 {
+		return excludedGroups{f, wrong}
+	}
+	return excludedWithoutHome{excludedGroups{f, excluded}}
+}
+
+// mayLiveOnTarget reports whether the operator has left a group of unknown home to the opposite flow. That is right if
+// it lives on the target, and including it again would sync it both ways (MM2D-310).
+func mayLiveOnTarget(f *flow.Flow, group string) bool {
+	opposite := f.ReverseFlow()
+	if opposite == nil || !residence.IsTwoWay(f) || !f.IsExcludedByUser(group) || residence.Of(f, group).Home != residence.HomeUnknown {
+		return false
+	}
+	return slices.ContainsFunc(opposite.PartitionsOfGroup(group), flow.GroupPartition.KnownToPassCheckpointFilters)
 }
 
 // selectedGroups returns the IDs of the flow's groups, for use when the user has selected them with --group.
@@ -121,6 +135,22 @@ func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+// excludedWithoutHome are named groups that only the opposite flow translates, and whose home is unknown.
+type excludedWithoutHome struct{ excludedGroups }
+
+func (p excludedWithoutHome) Finding() *finding.Finding {
+	f, fd := p.flow, p.excludedGroups.Finding()
+	fd.Severity = finding.Warning
+	fd.Cause += ". " + f.ReverseFlow().Name() + " translates its offsets, and nothing shows where it runs"
+	fd.Consequence = fmt.Sprintf("That is right if the group runs on %s. If it runs on %s, its offsets on %[1]s are not kept current.",
+		f.Target, f.Source)
+	return fd
+}
+
+func (p excludedWithoutHome) Fixes(check.MergedFinding) []repair.Fix {
+	return []repair.Fix{repair.AskForHomeFix(p.flow, p.ids[0])}
 }
 
 // almostMatchedGroups are excluded groups for which a pattern in `groups` differs from the group ID only in case, or is

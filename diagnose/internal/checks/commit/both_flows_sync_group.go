@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -96,14 +97,15 @@ type syncInBothDirections struct {
 
 func (p syncInBothDirections) Finding() *finding.Finding {
 	f, reverse := p.flow, p.flow.ReverseFlow()
+	generations := f.PossibleReleases().TranslationGenerations | reverse.PossibleReleases().TranslationGenerations
+	overwrite := mm2.OverwriteByTwoWaySync(f.EffectiveReplicationPolicy(), reverse.EffectiveReplicationPolicy(), generations)
+	row, _ := firstTranslatedPartition(f, p.group)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s and %s both commit offsets for the group", f.Name(), reverse.Name()),
-		Consequence: fmt.Sprintf("If the group runs on %[2]s and stops briefly, the flow %[1]s may rewind the "+
-			"group's offsets on %[2]s. If the group runs on %[4]s, the flow %[3]s may do the same there.",
-			f.Name(), f.Target, reverse.Name(), f.Source),
-		Bugs: []string{"KAFKA-18995", "KAFKA-19794"},
+		Cause: fmt.Sprintf("%s and %s both commit offsets for the group, and MirrorMaker 2 does not know which cluster is ahead",
+			f.Name(), reverse.Name()),
+		Consequence: finding.DescribeTwoWayOverwrite(overwrite, row.TargetTopicName, f.Target),
+		Bugs:        []string{"KAFKA-18995", "KAFKA-19794"},
 	}
-	fd.Cause += ". Both flows write checkpoints for the group, and MirrorMaker 2 does not know which cluster is ahead"
 	fd.AddEvidence(f.Name(), p.offsetsText(f))
 	fd.AddEvidence(reverse.Name(), p.offsetsText(reverse))
 	addGroupStateEvidence(fd, f.Dst, p.group)
@@ -120,8 +122,15 @@ func (p syncInBothDirections) offsetsText(f *flow.Flow) string {
 		c.Upstream, c.Downstream, row.TargetTopicName, row.Part, row.TargetOffset().OrZero())
 }
 
+// Fixes changes no filter until the home is known: excluded from the wrong flow, a group loses its standby.
 func (syncInBothDirections) Fixes(m check.MergedFinding) []repair.Fix {
+	f, rows := m.Flow, m.GroupPartitions()
+	for _, group := range groupsOf(rows) {
+		if residence.Of(f, group).Home == residence.HomeUnknown {
+			return []repair.Fix{repair.AskForHomeFix(f, group)}
+		}
+	}
 	text := fmt.Sprintf("Sync group offsets only from the active to the standby cluster. If the group runs on %s, "+
-		"add it to groups.exclude of %s until the failback", m.Flow.Target, m.Flow.Name())
-	return []repair.Fix{excludeGroupsFix(m.Flow, m.GroupPartitions(), text)}
+		"add it to groups.exclude of %s until the failback", f.Target, f.Name())
+	return []repair.Fix{excludeGroupsFix(f, rows, text)}
 }
