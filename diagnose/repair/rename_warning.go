@@ -3,6 +3,7 @@ package repair
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -23,6 +24,8 @@ func (m *flowModel) namingNow() mm2.Policy {
 		Separator:    valueOf(mm2.KeySeparator, effective.Separator),
 		SeparatorSet: true,
 		SourceAlias:  valueOf(mm2.KeySourceAlias, m.Source),
+
+		InternalSeparatorEnabled: !strings.EqualFold(valueOf(mm2.KeyInternalSeparator, "true"), "false"),
 	}, m.PossibleReleases().Version)
 }
 
@@ -54,6 +57,18 @@ func (t *trial) warnOfRenamedTopics(before replication) {
 		t.warnings = appendSentence(t.warnings, newAliasWarning)
 	case len(warnings) > 0:
 		warnings = append(warnings, "A renamed topic lacks the records that were replicated so far.")
+		warnings = appendSentence(warnings, t.main.staleSyncsWarning(old, now))
 	}
 	t.warnings = slices.Concat(warnings, t.warnings)
+}
+
+// staleSyncsWarning is for a rename that goes on at the stored offsets. Offset syncs are keyed by the source partition, and
+// are discarded only if its offset goes back. So a group behind the first new one gets the old topic's offset under the
+// new name. It returns "" if the offset-syncs topic is renamed too.
+func (m *flowModel) staleSyncsWarning(old, now mm2.Policy) string {
+	if old.InternalSeparator != now.InternalSeparator {
+		return ""
+	}
+	return fmt.Sprintf("The old offset syncs would make groups skip records there: with this change, stop both connectors, "+
+		"and delete %s on %s before they start.", m.SyncsTopic, m.SyncsCluster)
 }

@@ -18,15 +18,17 @@ func namedBy(class string, settings ...string) snapshot.Fact[snapshot.ConnectorC
 func TestFixSaysThatItRenamesTopics(t *testing.T) {
 	const prefixing, keeping, source = mm2.DefaultPolicyClass, mm2.IdentityPolicyClass, flow.SourceConnectorClass
 	const lacksRecords = "A renamed topic lacks the records that were replicated so far. "
+	const staleSyncs = "The old offset syncs would make groups skip records there: with this change, stop both connectors, " +
+		"and delete mm2-offset-syncs.b.internal on a before they start. "
 	renames := func(name string) string {
 		return "This fix renames the target topics, such as a.orders to " + name + ", and their consumers have to follow. "
 	}
 	for _, tc := range []struct{ class, connector, setting, want string }{
-		{prefixing, source, mm2.KeyPolicyClass + "=" + keeping, renames("orders") + lacksRecords},
+		{prefixing, source, mm2.KeyPolicyClass + "=" + keeping, renames("orders") + lacksRecords + staleSyncs},
 		{prefixing, source, mm2.KeySeparator + "=_", renames("a_orders") + lacksRecords},
 		{prefixing, source, mm2.KeySourceAlias + "=east", renames("east.orders") + newAliasWarning + " "},
 		{prefixing, source, mm2.KeyPolicyClass + "=example.Own",
-			"This fix may rename the target topics, and their consumers would have to follow. " + lacksRecords},
+			"This fix may rename the target topics, and their consumers would have to follow. " + lacksRecords + staleSyncs},
 		{prefixing, flow.CheckpointConnectorClass, mm2.KeySeparator + "=_", ""},
 		{keeping, source, mm2.KeySeparator + "=_", ""},
 		{keeping, source, mm2.KeySourceAlias + "=east", newAliasWarning + " "},
@@ -42,5 +44,5 @@ func TestFixSaysThatItRenamesTopics(t *testing.T) {
 	f := estate(mm2.ModeDedicated, func(_ *snapshot.Snapshot, f *snapshot.Flow) {
 		f.RunningConfig, f.FileConfig = namedBy(prefixing), namedBy(keeping)
 	})
-	wantFix(t, try(f, RestartStep{source}), renames("orders")+lacksRecords+"Do it.", "restart")
+	wantFix(t, try(f, RestartStep{source}), renames("orders")+lacksRecords+staleSyncs+"Do it.", "restart")
 }
