@@ -17,7 +17,7 @@ func TestStepsPerDeploymentMode(t *testing.T) {
 		want map[plan.MM2Action]string
 	}{
 		{"dedicated", map[plan.MM2Action]string{plan.CaptureSnapshot: "mm2doctor capture", plan.StopGroupOffsetSync: "stop MirrorMaker 2", plan.StartGroupOffsetSync: "start MirrorMaker 2", plan.RestartGroupOffsetSync: "restart MirrorMaker 2", plan.StopAllConnectors: "stop MirrorMaker 2",
-			plan.DeleteCheckpoints: "--delete --if-exists --topic 'a[.]checkpoints[.]internal'", plan.DeleteOffsetSyncs: "--delete --if-exists --topic 'mm2-offset-syncs[.]b[.]internal'", plan.ApplyPlan: "", plan.ApplySavedPlan: "", plan.KeepMM2Stopped: "", plan.UpgradeMM2OrKeepStopped: ""}},
+			plan.DeleteCheckpoints: "--delete --if-exists --topic 'a[.]checkpoints[.]internal'", plan.DeleteOffsetSyncs: "--delete --if-exists --topic 'mm2-offset-syncs[.]b[.]internal'", plan.ApplyPlan: "", plan.ApplySavedPlan: "", plan.KeepMM2Stopped: "", plan.UpgradeMM2OrWait: ""}},
 		{"connect", map[plan.MM2Action]string{plan.StopGroupOffsetSync: "/connectors/cp/stop", plan.StartGroupOffsetSync: "/connectors/cp/resume", plan.RestartGroupOffsetSync: "/connectors/cp/restart", plan.StopAllConnectors: "/connectors/src/stop", plan.StartAllConnectors: "/connectors/src/resume"}},
 	} {
 		s := plans.Base()

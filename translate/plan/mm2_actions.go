@@ -18,18 +18,19 @@ type MM2Action string
 // dedicated mode: there the whole MirrorMaker 2 process stops, which is why they say "stop MirrorMaker 2". The caller
 // of ExpandMM2Actions can supply steps for the actual deployment.
 const (
-	ApplyPlan               MM2Action = "apply the plan"
-	ApplySavedPlan          MM2Action = "apply the plan that was saved with --plan-out before these steps (within 60 minutes): the data it was based on is now deleted"
-	KeepMM2Stopped          MM2Action = "leave it stopped until the consumers are running on TARGET: it does not commit to a group that has members"
-	UpgradeMM2OrKeepStopped MM2Action = "upgrade MirrorMaker 2 to 3.4.1 or later, which does not extrapolate offsets; otherwise leave it stopped until the consumers are running on TARGET"
-	CaptureSnapshot         MM2Action = "capture a snapshot for later analysis"
-	StopGroupOffsetSync     MM2Action = "stop MirrorMaker 2"
-	StartGroupOffsetSync    MM2Action = "start MirrorMaker 2"
-	RestartGroupOffsetSync  MM2Action = "restart MirrorMaker 2"
-	StopAllConnectors       MM2Action = "stop MirrorMaker 2, including the source connector"
-	StartAllConnectors      MM2Action = "start MirrorMaker 2 again"
-	DeleteCheckpoints       MM2Action = "delete the checkpoints topic"
-	DeleteOffsetSyncs       MM2Action = "delete the offset-syncs topic"
+	ApplyPlan        MM2Action = "apply the plan"
+	ApplySavedPlan   MM2Action = "apply the plan that was saved with --plan-out before these steps (within 60 minutes): the data it was based on is now deleted"
+	KeepMM2Stopped   MM2Action = "leave it stopped until the consumers are running on TARGET: it does not commit to a group that has members"
+	UpgradeMM2OrWait MM2Action = "go on only once MirrorMaker 2 is upgraded to 3.4.1 or later, which does not extrapolate offsets, " +
+		"or the consumers are running on TARGET"
+	CaptureSnapshot        MM2Action = "capture a snapshot for later analysis"
+	StopGroupOffsetSync    MM2Action = "stop MirrorMaker 2"
+	StartGroupOffsetSync   MM2Action = "start MirrorMaker 2"
+	RestartGroupOffsetSync MM2Action = "restart MirrorMaker 2"
+	StopAllConnectors      MM2Action = "stop MirrorMaker 2, including the source connector"
+	StartAllConnectors     MM2Action = "start MirrorMaker 2 again"
+	DeleteCheckpoints      MM2Action = "delete the checkpoints topic"
+	DeleteOffsetSyncs      MM2Action = "delete the offset-syncs topic"
 )
 
 // ExpandMM2Actions turns each MM2Action of the plan into steps for the operator, using the function how. If how is nil

@@ -144,7 +144,7 @@ func (d *Draft) actionsAgainstWrongCheckpoint(g *groupDraft, outlook syncOutlook
 			plan.ApplySavedPlan, plan.StartAllConnectors,
 		}
 	case outlook.wouldRecur && mayExtrapolate: // only an upgrade from 3.4.0 or earlier ends that (KAFKA-12468)
-		return append(purge, plan.UpgradeMM2OrKeepStopped, plan.StartGroupOffsetSync)
+		return append(purge, plan.UpgradeMM2OrWait, plan.StartGroupOffsetSync)
 	case outlook.wouldRecur: // deleting is useless, since MirrorMaker 2 would write the same checkpoint again
 		return applyWhileStopped
 	case !mayExtrapolate && d.sharesCheckpoints(g): // the fault is this group's alone
