@@ -69,14 +69,17 @@ func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
 	return append(steps, step{text: text})
 }
 
-// stepsOfMove is worded as an offer, because the write may only have brought a standby up to date. translate records no move,
-// so a later diagnosis can tell it from a test only by the declared home.
+// stepsOfMove asks, because the same write moves groups or repairs their standby. translate records no move, so a later
+// diagnosis can tell it from a test only by the declared home.
 func stepsOfMove(p *plan.Plan, out *apply.Outcome) []step {
 	if !isPlainSuccess(out) || out.DryRun || p.Summary.Refused > 0 {
 		return nil
 	}
-	return []step{{text: fmt.Sprintf("to move the groups, start their consumers on %s. Then add the groups to MirrorMaker 2's "+
-		"groups.exclude, and declare %[1]s as their home (mm2doctor explain home)", p.To.Alias)}}
+	return []step{{text: fmt.Sprintf("are the groups moving to %s?", p.To.Alias), answers: []string{
+		fmt.Sprintf("No: if you stopped their consumers on %s, start them there again", p.From.Alias),
+		fmt.Sprintf("Yes: start them on %s, add the groups to MirrorMaker 2's groups.exclude, and declare that home "+
+			"(mm2doctor explain home)", p.To.Alias),
+	}}}
 }
 
 // isPlainSuccess reports whether every offset was either written by this run or already correct.

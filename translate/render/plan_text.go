@@ -330,6 +330,9 @@ func (t *printer) writeSteps(steps []step) {
 		t.writeCommands("Next", steps[0].lines[0])
 	case len(steps) == 1 && len(steps[0].lines) == 0:
 		t.label("Next", term.StyleBold, steps[0].text)
+		for _, answer := range steps[0].answers {
+			t.writeWrapped(strings.Repeat(" ", labelWidth)+"- ", labelWidth+2, answer)
+		}
 	default:
 		t.writeStepList(t.labelColumn("Next", term.StyleBold), labelWidth, steps)
 	}

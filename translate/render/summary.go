@@ -36,6 +36,8 @@ type step struct {
 	text      string
 	lines     []string
 	isCommand bool // otherwise the lines are settings
+	// answers say what to do in each case, if text is a question. Such a step is the only one.
+	answers []string
 }
 
 func newStep(text, command string) step {
