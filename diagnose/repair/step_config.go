@@ -65,6 +65,9 @@ func (s ConfigStep) plan(m *flowModel) action {
 	if slices.ContainsFunc(changes, settingChange.renamesSourceCluster) {
 		a.warning = newAliasWarning
 	}
+	if slices.ContainsFunc(changes, settingChange.disablesFlow) && m.PossibleReleases().Version.Lacks(mm2.FlowWithoutWorker) {
+		a.warning = "Before 2.7.1, the stored tasks of " + m.Name() + " still run for a moment at the restart (KAFKA-10710)."
+	}
 	return a
 }
 
@@ -85,6 +88,8 @@ func (m *flowModel) hasValue(setting snapshot.Fact[snapshot.ConfigEntry], value 
 func (c settingChange) renamesSourceCluster() bool {
 	return c.settingKey == settingKey{flow.SourceConnectorClass, mm2.KeySourceAlias}
 }
+
+func (c settingChange) disablesFlow() bool { return c.name == keyEnabled && c.value == "false" }
 
 // previousValue returns the value to restore. wasSet is false if the undo has to remove the setting.
 func (c settingChange) previousValue() (value string, wasSet bool) {
@@ -219,11 +224,12 @@ func SetSourceConnectorConfigStep(f *flow.Flow, key, value string) ConfigStep {
 	return s
 }
 
-// DisableFlowStep returns a step that switches off a flow of a dedicated MirrorMaker 2.
+// DisableFlowStep returns a step that switches off a flow of a dedicated MirrorMaker 2, and its worker. A flow that emits
+// heartbeats keeps its worker, which first starts the tasks in its config topic. Tasks do not read "enabled".
 func DisableFlowStep() ConfigStep {
 	return ConfigStep{
 		Connectors: []string{flow.SourceConnectorClass},
-		Values:     finding.NamedValues{{Name: keyEnabled, Value: "false"}},
+		Values:     finding.NamedValues{{Name: keyEnabled, Value: "false"}, {Name: mm2.KeyEmitHeartbeatsEnabled, Value: "false"}},
 	}
 }
 

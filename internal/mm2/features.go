@@ -12,6 +12,8 @@ type Feature struct{ Since Version }
 var (
 	// GroupOffsetSync commits checkpoints on the target (KIP-545).
 	GroupOffsetSync = Feature{V(2, 7, 0)}
+	// FlowWithoutWorker means that dedicated mode starts no worker for a flow that is disabled and emits no heartbeats (KAFKA-10710).
+	FlowWithoutWorker = Feature{V(2, 7, 1)}
 	// OffsetSyncsOnTarget is offset-syncs.topic.location (KIP-716).
 	OffsetSyncsOnTarget = Feature{V(3, 0, 0)}
 	// IdentityPolicy is Kafka's own policy that keeps topic names (KAFKA-9726).
