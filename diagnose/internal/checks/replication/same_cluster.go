@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -93,7 +94,17 @@ func (p singleCluster) Finding() *finding.Finding {
 		fd.Consequence += fmt.Sprintf(" Topic %s is replicated to %s, which is then itself replicated, and so on. "+
 			"The cluster fills up.", p.loopingTopic, f.TargetTopicName(p.loopingTopic))
 	}
+	fd.Subject.Connector = p.loopingConnector()
 	return fd
+}
+
+// loopingConnector returns the name of the source connector on Kafka Connect that fills the cluster, or "".
+func (p singleCluster) loopingConnector() string {
+	f := p.flow
+	if p.loopingTopic == "" || f.Mode != mm2.ModeConnect || f.HasSeveralConnectors() {
+		return ""
+	}
+	return f.SourceConnector
 }
 
 func (p singleCluster) Fixes(check.MergedFinding) []repair.Fix {
@@ -102,6 +113,11 @@ func (p singleCluster) Fixes(check.MergedFinding) []repair.Fix {
 		"bootstrap.servers of %s and %s, the DNS names or load balancers behind them, and the brokers' "+
 		"advertised.listeners.", f.Source, f.Target)
 	fixes := repair.MM2Fix(text, 0)
+	if name := p.loopingConnector(); name != "" {
+		text = fmt.Sprintf("Stop %s, which replicates the cluster into itself. Was it meant to reach another cluster? If not, "+
+			"delete it. If so, correct the address of %s or %s, or the DNS name or load balancer behind it.", name, f.Source, f.Target)
+		fixes = repair.MM2Fix(text, 0, repair.StopStep{flow.SourceConnectorClass})
+	}
 	if keepsNames := f.TargetTopicName("t") == "t"; keepsNames {
 		return fixes
 	}
