@@ -237,6 +237,7 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 		var wg sync.WaitGroup
 		wg.Go(func() { c.findMisplacedCheckpoints(ctx, &beside) })
 		c.readSyncs(ctx, f)
+		c.readTasksOfDisabledFlow(ctx, f)
 		wg.Wait()
 		f.MisplacedCheckpointsTopic = beside.MisplacedCheckpointsTopic
 	})

@@ -62,6 +62,7 @@ var runtimeCodes = []CodeInfo{
 	{
 		Code:     codes.ConfigNotInForce,
 		Slug:     slugs.ConfigNotInForce,
+		Slugs:    []Slug{slugs.DisabledFlowHasTasks},
 		Severity: Warning,
 		Stage:    StageNone,
 		Title:    "The running configuration differs from the file",

@@ -6,6 +6,9 @@ type Worker struct {
 	// IsOpposite marks the worker that dedicated mode starts for the opposite direction, if only to emit heartbeats.
 	IsOpposite bool          `json:"opposite,omitempty"`
 	Settings   []ConfigEntry `json:"settings,omitempty"`
+	// HasTasksOfDisabledFlow is set if the worker's flow is disabled, and its config topic was seen to hold source or
+	// checkpoint tasks all the same.
+	HasTasksOfDisabledFlow bool `json:"tasksOfDisabledFlow,omitempty"`
 	// Principal and ProducerPrincipal are set on Kafka Connect, where they may differ from that of the connectors.
 	Principal         string `json:"principal,omitempty"`
 	ProducerPrincipal string `json:"producerPrincipal,omitempty"`

@@ -206,6 +206,7 @@ const (
 	TargetRetentionShorter      Slug = "target-retention-shorter"
 	ClocksDiffer                Slug = "clocks-differ"
 	GroupCoordinatorUnavailable Slug = "group-coordinator-unavailable"
+	DisabledFlowHasTasks        Slug = "disabled-flow-has-tasks"
 	ConfigNotInForce            Slug = "config-not-in-force"
 	CheckpointTaskStorm         Slug = "checkpoint-task-storm"
 	LatencyBudget               Slug = "latency-budget"
