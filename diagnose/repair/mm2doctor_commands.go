@@ -22,13 +22,33 @@ func MM2DoctorCommand(parts ...string) string {
 }
 
 // MM2DoctorInputArgs returns the arguments with which an mm2doctor command reaches this flow: those of the run that
-// prints the command, without pasted output.
+// prints the command, without pasted output. The command must select the flow, unless there is only one.
 func MM2DoctorInputArgs(f *flow.Flow) string {
 	run := f.Model.Snap.Inputs
 	if run == nil {
 		return guessInputArgs(f)
 	}
+	// In a run over both directions, the source of one flow is the target of the other.
 	flags := run.Flags
+	hasClientFlag := slices.Contains(flags, "--source-config") || slices.Contains(flags, "--target-config")
+	if hasClientFlag && f.Src.CommandConfig+f.Dst.CommandConfig != "" {
+		flags = withFlag(flags, "--source-config", f.Src.CommandConfig)
+		flags = withFlag(flags, "--target-config", f.Dst.CommandConfig)
+	}
+	return inputArgsWith(f, flags)
+}
+
+// inputArgsOfAllFlows is for a command without --flow, in which the client files must keep the places that the run gave them.
+func inputArgsOfAllFlows(f *flow.Flow) string {
+	if run := f.Model.Snap.Inputs; run != nil && run.HasConfiguration {
+		return inputArgsWith(f, run.Flags)
+	}
+	return MM2DoctorInputArgs(f)
+}
+
+// inputArgsWith takes a flow whose snapshot has the inputs of its run.
+func inputArgsWith(f *flow.Flow, flags []string) string {
+	run := f.Model.Snap.Inputs
 	var first string
 	switch {
 	case run.LacksConfigurationFile:
@@ -39,12 +59,6 @@ func MM2DoctorInputArgs(f *flow.Flow) string {
 		flags = withFlag(flags, "--target", f.Target+"="+strings.Join(f.Dst.Bootstrap, ","))
 	case !run.HasConfiguration:
 		first = "mm2.properties"
-	}
-	// In a run over both directions, the source of one flow is the target of the other.
-	hasClientFlag := slices.Contains(flags, "--source-config") || slices.Contains(flags, "--target-config")
-	if hasClientFlag && f.Src.CommandConfig+f.Dst.CommandConfig != "" {
-		flags = withFlag(flags, "--source-config", f.Src.CommandConfig)
-		flags = withFlag(flags, "--target-config", f.Dst.CommandConfig)
 	}
 	return strings.TrimSpace(first + " " + secret.ShellLine(slices.Concat(run.Files, flags), finding.ShellQuote))
 }
@@ -97,7 +111,9 @@ func MM2DoctorFlowArgs(f *flow.Flow) string {
 	live := f.StrimziResource().Live
 	needsFlow := live != nil && live.SourceContext != ""
 	if run := snap.Inputs; run != nil {
-		needsFlow = len(snap.Scope.Flows) > 0
+		if needsFlow = len(snap.Scope.Flows) > 0; !needsFlow {
+			args = inputArgsOfAllFlows(f)
+		}
 		if !snap.PastedInputs.IsOffline() { // after an offline run, the command reads the clusters instead
 			args = strings.TrimSpace(args + " " + secret.ShellLine(run.PastedFiles, finding.ShellQuote))
 		}
@@ -204,15 +220,32 @@ func IsDiagnoseWithLogStep(step Step) bool {
 	return yes
 }
 
-// KeepStateFix runs watch or follow with a state file for all flows.
+// serviceInputArgs covers all flows, unless the run needed --flow to say which cluster is the source.
+func serviceInputArgs(f *flow.Flow) string {
+	snap := f.Model.Snap
+	namesSide := func(flag string) bool {
+		return strings.HasPrefix(flag, "--source") || strings.HasPrefix(flag, "--target")
+	}
+	if snap.Inputs != nil && len(snap.Scope.Flows) > 0 && slices.ContainsFunc(snap.Inputs.Flags, namesSide) {
+		return MM2DoctorInputArgs(f) + " --flow " + finding.ShellQuote(f.Source+":"+f.Target)
+	}
+	return inputArgsOfAllFlows(f)
+}
+
+// KeepStateFix runs watch or follow as a service, with a state file and the history of moves.
 func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 	fix := Fix{Mode: mm2.ModeKafka, Text: text}
 	if f.Model.StateFile == "" {
 		fix.NewInput = "state.json"
 	}
-	line := MM2DoctorCommand(command, MM2DoctorInputArgs(f), "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))
-	step := ManualStep{Text: stepText, Command: line}
+	words := []string{command, serviceInputArgs(f)}
+	if f.Moves != nil && f.Moves.Dir != "" {
+		words = append(words, finding.ShellQuote(f.Moves.Dir))
+	}
+	step := ManualStep{Text: stepText}
+	step.Command = MM2DoctorCommand(append(words, "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))...)
 	if command == "follow" {
+		step.Command += " --yes" // a service has no terminal on which to confirm
 		step.Undo = "stop it; the offsets that it has committed stay"
 	}
 	fix.Steps = []Step{step}
