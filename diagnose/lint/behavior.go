@@ -22,6 +22,7 @@ const (
 	sourceAlias
 	clusterAddresses
 	topicNaming
+	sourcePolicy // the part of topicNaming that leaves the offset-syncs topic its name
 	workerState
 	offsetSyncs
 	replicatedTopics
@@ -40,8 +41,9 @@ var settingsOfAspect = [...][]string{
 		"replication.policy.class", "replication.policy.separator",
 		"replication.policy.internal.topic.separator.enabled", "target.cluster.alias",
 	},
-	workerState: {"group.id", "config.storage.topic", "status.storage.topic"},
-	offsetSyncs: {"offset-syncs.topic.location"},
+	sourcePolicy: {"replication.policy.class"},
+	workerState:  {"group.id", "config.storage.topic", "status.storage.topic"},
+	offsetSyncs:  {"offset-syncs.topic.location"},
 	replicatedTopics: {
 		"topics", "topics.exclude", "topic.filter.class", "refresh.topics.enabled", "heartbeats.replication.enabled",
 		"transforms",
@@ -75,7 +77,7 @@ type settingID struct {
 // locatesState reports whether the setting decides where records, stored offsets or offset syncs are. The checkpoint
 // and heartbeat connectors only follow the source connector in that.
 func (id settingID) locatesState() bool {
-	isOfState := slices.Contains([]aspect{sourceOffsets, sourceAlias, clusterAddresses, topicNaming, workerState, offsetSyncs}, id.aspect)
+	isOfState := slices.Contains([]aspect{sourceOffsets, sourceAlias, clusterAddresses, topicNaming, sourcePolicy, workerState, offsetSyncs}, id.aspect)
 	return isOfState && id.component&(conf.CheckpointConnector|conf.HeartbeatConnector) == 0
 }
 
@@ -167,6 +169,9 @@ func (b behavior) addComponent(owner string, f *conf.Flow, component conf.Compon
 		b.compared[settingLocation(enabled).withKey("")] = true
 	}
 	for a, keys := range settingsOfAspect {
+		if aspect(a) == sourcePolicy && component != conf.SourceConnector {
+			continue
+		}
 		for _, key := range keys {
 			k, isMM2Key := conf.LookupMM2Key(key)
 			if isMM2Key && (k.ReadBy&component == 0 || k.FormerName == "" && !k.IsSupportedIn(version)) {

@@ -15,7 +15,8 @@ var effectOfAspect = [...]string{
 	clusterAddresses: "this fix makes it connect to other brokers. If those brokers belong to another " +
 		"cluster, MirrorMaker 2 then finds no stored offsets, or offsets that are wrong for that cluster.",
 	topicNaming: "this fix can rename the target topics and the internal topics. The old topics then get " +
-		"no more records, the new ones lack the earlier records, and consumers have to move to the new ones. " + staleOffsetSyncs,
+		"no more records, the new ones lack the earlier records, and consumers have to move to the new ones.",
+	sourcePolicy: "this fix keeps the offset syncs. " + staleOffsetSyncs,
 	workerState: "this fix changes the worker's group or storage topics. Workers that have the fix do " +
 		"not join the Connect cluster of workers that lack it. The two sets of workers can then replicate " +
 		"the same records twice.",
@@ -29,11 +30,12 @@ var effectOfAspect = [...]string{
 }
 
 // newPolicyRenames goes with advice in words to change the replication policy, which no trial sees.
-const newPolicyRenames = "Another policy renames the target topics, and the new ones lack the earlier records. " + staleOffsetSyncs
+const newPolicyRenames = "Another policy renames the target topics, and the new ones lack the earlier records. " +
+	"The offset syncs stay. " + staleOffsetSyncs
 
 // staleOffsetSyncs is needed because offset syncs are keyed by the source partition, and are discarded only if its offset goes
 // back. After a change of policy, a group behind the first new one gets the old topic's offset under the new name.
-const staleOffsetSyncs = "The old offset syncs would make groups skip records in a renamed topic: delete the offset-syncs topic " +
+const staleOffsetSyncs = "In a renamed topic they would make groups skip records: delete the offset-syncs topic " +
 	"with that change, while the connectors are stopped."
 
 // warnOfChanges returns the warning of a fix, given the aspects that it changes from release

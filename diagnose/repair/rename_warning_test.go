@@ -34,7 +34,9 @@ func TestFixSaysThatItRenamesTopics(t *testing.T) {
 		{keeping, source, mm2.KeySourceAlias + "=east", newAliasWarning + " "},
 		{mm2.StrimziIdentityPolicyClass, source, mm2.KeyPolicyClass + "=" + keeping, ""},
 	} {
-		f := estate(mm2.ModeConnect, func(_ *snapshot.Snapshot, f *snapshot.Flow) { f.RunningConfig = namedBy(tc.class) })
+		f := estate(mm2.ModeConnect, func(_ *snapshot.Snapshot, f *snapshot.Flow) {
+			f.RunningConfig, f.SyncsTopic, f.SyncsCluster = namedBy(tc.class), "mm2-offset-syncs.b.internal", "a"
+		})
 		key, value, _ := strings.Cut(tc.setting, "=")
 		if got := try(f, ConfigStep{[]string{tc.connector}, []snapshot.NameValue{{Name: key, Value: value}}}).Text; got != tc.want+"Do it." {
 			t.Errorf("%s with %s: %q", tc.setting, tc.class, got)
@@ -43,6 +45,7 @@ func TestFixSaysThatItRenamesTopics(t *testing.T) {
 
 	f := estate(mm2.ModeDedicated, func(_ *snapshot.Snapshot, f *snapshot.Flow) {
 		f.RunningConfig, f.FileConfig = namedBy(prefixing), namedBy(keeping)
+		f.SyncsTopic, f.SyncsCluster = "mm2-offset-syncs.b.internal", "a"
 	})
 	wantFix(t, try(f, RestartStep{source}), renames("orders")+lacksRecords+staleSyncs+"Do it.", "restart")
 }
