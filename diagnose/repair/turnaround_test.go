@@ -94,7 +94,7 @@ func TestUndoOfDisablingTheReturnFlowEditsNoFilter(t *testing.T) {
 	for _, step := range change.Fix().Steps {
 		undos[step.Text] = step.Undo
 	}
-	if undo := undos["disable b->a"]; undo != "remove the setting, and restart MirrorMaker 2" {
+	if undo := undos["disable b->a"]; undo != "remove enabled, remove emit.heartbeats.enabled, and restart MirrorMaker 2" {
 		t.Errorf("%q", undos)
 	}
 }

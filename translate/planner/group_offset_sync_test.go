@@ -43,7 +43,7 @@ func TestPersistenceUnderGroupOffsetSync(t *testing.T) {
 		{name: "below a wrong checkpoint", change: []func(*snapshot.Snapshot){down(450), alone}, status: "overwritten",
 			says:  "with its checkpoint (450) within 60 s",
 			steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; start MirrorMaker 2"},
-		{name: "below a wrong checkpoint that 3.4.0 finds again", change: []func(*snapshot.Snapshot){down(450), func(s *snapshot.Snapshot) { s.MM2Version = "3.4.0" }, lastSync(300, 350)}, status: "overwritten", says: "would compute it again", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; upgrade MirrorMaker 2; start MirrorMaker 2"},
+		{name: "below a wrong checkpoint that 3.4.0 finds again", change: []func(*snapshot.Snapshot){down(450), func(s *snapshot.Snapshot) { s.MM2Version = "3.4.0" }, lastSync(300, 350)}, status: "overwritten", says: "would compute it again", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; go on only once MirrorMaker 2 is upgraded; start MirrorMaker 2"},
 		{name: "below a checkpoint of a later position", change: []func(*snapshot.Snapshot){down(450), up(450)}, status: "overwritten", says: "with its checkpoint (450)", steps: "stop MirrorMaker 2; apply the plan; leave it stopped until the consumers are running on b"},
 		{name: "at the checkpoint", change: []func(*snapshot.Snapshot){down(400)}, status: "raised"},
 		{name: "sync off", change: []func(*snapshot.Snapshot){down(450), setting("sync.group.offsets.enabled", "false")}, status: "holds", says: "does not sync group offsets"},

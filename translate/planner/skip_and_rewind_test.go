@@ -114,6 +114,12 @@ func TestRewindRefusals(t *testing.T) {
 			says:    "450 may be correct",
 		},
 		{
+			name:    "offset of a drill within the bounds",
+			changes: changes{consumedUpTo(450)},
+			lookup:  between(350, 499),
+			says:    "Add --allow-rewind if a failover drill",
+		},
+		{
 			name:    "current offset above the bounds",
 			changes: changes{targetOffset(450)},
 			lookup:  between(350, 420),
