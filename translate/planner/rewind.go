@@ -24,10 +24,11 @@ type wouldRewind struct {
 type currentCommitKind int
 
 const (
-	unexplainedCommit    currentCommitKind = iota // nothing suggests that the commit is right
-	commitWithinBounds                            // it is within the bounds of the translation, and the group has had no members there
-	standbyCommit                                 // no consumer has made it, and it cannot be verified without the source
-	commitBeyondOldEpoch                          // it is right unless the source log was truncated
+	unexplainedCommit       currentCommitKind = iota // nothing suggests that the commit is right
+	commitWithinBounds                               // it is within the bounds of the translation, and the group has had no members there
+	standbyCommit                                    // no consumer has made it, and it cannot be verified without the source
+	commitOfDrillOrFailover                          // consumers have run on the target, and the source is lost
+	commitBeyondOldEpoch                             // it is right unless the source log was truncated
 )
 
 // rewindsUnasked reports whether x's planned offset is a rewind that needs --allow-rewind, and that flag is missing.
@@ -46,13 +47,14 @@ func (d *Draft) rewindOf(x *rowDraft) wouldRewind {
 	isOfTool := x.isAtCheckpoint() || row.RewindsOnlyStandby
 	mayBeOfConsumer := !isOfTool && row.CurrentCommit.Offset <= row.TargetLogEnd
 	couldUseCheckpoint := x.isAtCheckpoint() && row.Verdict != exactness.Exact && !x.mayHaveStaleEpoch && !x.isUncommitted
+	current := d.kindOfCurrentCommit(x)
 
 	return wouldRewind{
 		rowDraft:        x,
-		current:         d.kindOfCurrentCommit(x),
+		current:         current,
 		needsMM2Version: couldUseCheckpoint && d.isReleaseInDoubt(),
 		isToLowerBound:  isInexact && x.override == nil && !x.isUncommitted,
-		dependsOnHome:   mayBeOfConsumer || residence.HasAssignments(d.flow),
+		dependsOnHome:   current != commitOfDrillOrFailover && (mayBeOfConsumer || residence.HasAssignments(d.flow)),
 	}
 }
 
@@ -73,12 +75,22 @@ func (d *Draft) kindOfCurrentCommit(x *rowDraft) currentCommitKind {
 		return unexplainedCommit
 	case row.RewindsOnlyStandby:
 		return standbyCommit
+	case d.mayHaveDrilledBeforeLoss(x):
+		return commitOfDrillOrFailover
 	case x.owner.hadMembersOnTarget(): // the consumers of a drill commit within the bounds too
 		return unexplainedCommit
 	case hasOwnBounds && row.CurrentCommit.Offset <= row.Bound[1]:
 		return commitWithinBounds
 	}
 	return unexplainedCommit
+}
+
+// mayHaveDrilledBeforeLoss reports whether the source is lost, and nobody has said what the group's consumers did on the
+// target. Asking for its home would not settle that: in a failover, the answer is the target either way.
+func (d *Draft) mayHaveDrilledBeforeLoss(x *rowDraft) bool {
+	claim, _ := d.claimToTarget(x.owner)
+	mayBeOfConsumer := x.owner.hadMembersOnTarget() && !x.isAtCheckpoint() && x.row.CurrentCommit.Offset <= x.row.TargetLogEnd
+	return d.sel.SourceLost && mayBeOfConsumer && (claim == noClaim || claim == mayHaveMovedThere)
 }
 
 // isAtCheckpoint reports whether the group's commit on the target, which must exist, equals MirrorMaker 2's checkpoint.

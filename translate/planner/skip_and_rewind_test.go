@@ -150,6 +150,13 @@ func TestRewindRefusals(t *testing.T) {
 			says:    "see the warning",
 		},
 		{
+			name:    "drill before the source was lost",
+			changes: changes{sourceLost, consumedUpTo(450)},
+			sel:     withoutSource,
+			lookup:  notFound,
+			says:    "a drill or a test? If so, or if you cannot tell, add --allow-rewind: keeping 450 would skip",
+		},
+		{
 			name:    "standby of a lost source",
 			changes: changes{sourceLost, targetOffset(450)},
 			sel:     withoutSource,

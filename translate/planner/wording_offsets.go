@@ -242,6 +242,10 @@ func (w wouldRewind) advice(d *Draft) advice {
 	case standbyCommit:
 		return advise("Add %s. The group has had no members on %s, so its offset there comes from a tool or MirrorMaker 2, "+
 			"and cannot be proved without %s. The lower offset only causes duplicates", option.AllowRewind, d.to.Alias, d.from.Alias)
+	case commitOfDrillOrFailover:
+		return advise("Was the group's run on %s a drill or a test? If so, or if you cannot tell, add %s: keeping %d would skip %s "+
+			"in this partition alone. Keep it only if production has already processed those records on %[1]s",
+			d.to.Alias, option.AllowRewind, r.CurrentCommit.Offset, w.recordsBetween())
 	case commitWithinBounds:
 		return advise("Add %s, which skips nothing. The translated offset is between %d and %d, so %d may be correct, "+
 			"but keep it only if translate or follow committed it. Otherwise it may skip %s",

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -53,5 +54,8 @@ func (p tasksOfDisabledFlow) Fixes(check.MergedFinding) []repair.Fix {
 		File:       repair.PropertiesFilePath(f),
 		Properties: finding.NamedValues{{Name: disabled + "." + mm2.KeyEmitHeartbeatsEnabled, Value: "false"}},
 		Undo:       "remove the setting",
+		Effects: []gate.Effect{{
+			Action: gate.Set, Object: gate.Connector(disabled, flow.HeartbeatConnectorClass), Field: mm2.KeyEmitHeartbeatsEnabled, Value: "false",
+		}},
 	})
 }
