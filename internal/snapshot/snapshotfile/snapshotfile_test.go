@@ -280,3 +280,18 @@ func TestFormatWithRecordsLeftBehind(t *testing.T) {
 		t.Errorf("format %d: %+v", s.SchemaVersion, left)
 	}
 }
+
+// The snapshot is of Kafka 3.9.1, just after a->b was disabled and b->a enabled in the file of a stopped MirrorMaker 2.
+func TestFormatWithTasksOfDisabledFlow(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/8/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if workers := s.Flows[0].Workers; s.SchemaVersion != 8 || !workers[1].HasTasksOfDisabledFlow {
+		t.Errorf("format %d: %+v", s.SchemaVersion, workers)
+	}
+}

@@ -36,11 +36,11 @@ func (p tasksOfDisabledFlow) Finding() *finding.Finding {
 	f, disabled := p.flow, loops.OppositeName(p.flow)
 	return &finding.Finding{
 		Slug:  slugs.DisabledFlowHasTasks,
-		Title: "The disabled flow " + disabled + " would run at the next start",
+		Title: "The disabled flow " + disabled + " still has tasks that run at each start",
 		Cause: fmt.Sprintf("%s is disabled in %s, but its tasks are still stored on %s, and its worker still starts to emit heartbeats",
 			disabled, repair.PropertiesFilePath(f), f.Source),
-		Consequence: fmt.Sprintf("Until MirrorMaker 2 withdraws those tasks, they append the unreplicated records of %s to the "+
-			"topics on %s, and may commit group offsets there.", f.Target, f.Source),
+		Consequence: fmt.Sprintf("While those tasks run, they may append old records of %s to the topics on %s, and commit "+
+			"group offsets there.", f.Target, f.Source),
 	}
 }
 
