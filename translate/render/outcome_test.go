@@ -3,6 +3,7 @@ package render
 import (
 	"bytes"
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -85,6 +86,23 @@ func TestOutcome(t *testing.T) {
 	}
 	if d := cmp.Diff(outcome(), &back); d != "" {
 		t.Error(d)
+	}
+}
+
+func TestNextStepAsksWhetherTheGroupsMove(t *testing.T) {
+	out := &apply.Outcome{Command: "apply", Result: apply.ResultDone, Wrote: true, Summary: apply.Summary{Partitions: apply.StateCounts{Written: 1}}}
+	applied := &plan.Plan{From: plan.Cluster{Alias: "a"}, To: plan.Cluster{Alias: "b"}}
+	var text bytes.Buffer
+	if err := WriteOutcomeText(&text, out, Options{Screen: term.Screen{Width: 80}, AppliedPlan: applied}); err != nil {
+		t.Fatal(err)
+	}
+	const want = `Next       are the groups moving to b?
+           - No: if you stopped their consumers on a, start them there again
+           - Yes: start them on b, add the groups to MirrorMaker 2's
+             groups.exclude, and declare that home (mm2doctor explain home)
+`
+	if !strings.HasSuffix(text.String(), want) {
+		t.Errorf("got:\n%s\nwant it to end with:\n%s", &text, want)
 	}
 }
 
