@@ -114,6 +114,12 @@ func TestRewindRefusals(t *testing.T) {
 			says:    "450 may be correct",
 		},
 		{
+			name:    "offset of a drill within the bounds",
+			changes: changes{consumedUpTo(450)},
+			lookup:  between(350, 499),
+			says:    "Add --allow-rewind if a failover drill",
+		},
+		{
 			name:    "current offset above the bounds",
 			changes: changes{targetOffset(450)},
 			lookup:  between(350, 420),
@@ -142,6 +148,13 @@ func TestRewindRefusals(t *testing.T) {
 			changes: changes{targetOffset(400)},
 			lookup:  epochEndsAt350,
 			says:    "see the warning",
+		},
+		{
+			name:    "drill before the source was lost",
+			changes: changes{sourceLost, consumedUpTo(450)},
+			sel:     withoutSource,
+			lookup:  notFound,
+			says:    "a drill or a test? If so, or if you cannot tell, add --allow-rewind: keeping 450 would skip",
 		},
 		{
 			name:    "standby of a lost source",
