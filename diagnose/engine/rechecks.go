@@ -64,24 +64,28 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 	return nil
 }
 
-// lagRechecks requests another snapshot if the waiting records may have arrived just before this one. After a standstill,
-// that snapshot is compared with the first, so that the time of the standstill still counts.
+// lagRechecks requests another snapshot if the waiting records may have arrived, or the source task may have started, just
+// before this one. After a standstill, that snapshot is compared with the first, so that the time of the standstill still counts.
 func lagRechecks(model *flow.Model) []flow.RecheckRequest {
-	var mayBeStalled, isStalled, mayBeBurst bool
+	var mayBeStalled, isStalled, needsSecondSnapshot bool
+	waitMs := int64(lag.PickupMs)
 	for _, s := range model.CheckSubjects(finding.PerPartition) {
 		if flow.MayBeReplicatedPartition(model, s) {
 			p := activity.Progress(s.Row)
 			mayBeStalled = mayBeStalled || p.Standstill.IsUnconfirmed()
 			isStalled = isStalled || p.Standstill.HadBacklog
 			if s.Flow.InPreviousSnapshot() == nil {
-				mayBeBurst = mayBeBurst || p.CatchUp.Length == lag.MayBeLong || replication.HasUnreportedStall(s.Row)
+				needsSecondSnapshot = needsSecondSnapshot || p.CatchUp.Length == lag.MayBeLong || replication.HasUnreportedStall(s.Row)
+				if replication.AwaitsProofOfStall(s.Row) {
+					needsSecondSnapshot, waitMs = true, max(waitMs, activity.ReplicationDeadlines(s.Flow).StandstillMs)
+				}
 			}
 		}
 	}
-	if isStalled || !mayBeStalled && !mayBeBurst {
+	if isStalled || !mayBeStalled && !needsSecondSnapshot {
 		return nil
 	}
-	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: lag.PickupMs, CompareWithFirstSnapshot: mayBeStalled}}
+	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: waitMs, CompareWithFirstSnapshot: mayBeStalled}}
 }
 
 // followRoundMs is the time in which follow, at its default interval, commits what a group has consumed.

@@ -26,10 +26,10 @@ var overdue = check.Check{
 }.OnRow(findOverdueBacklog)
 
 // findOverdueBacklog reports a partition whose unreplicated records have waited for longer than MirrorMaker 2 needs to
-// discover the partition and replicate them. It needs only one snapshot.
+// discover the partition and replicate them. One snapshot is enough if their timestamps are known.
 func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	f, backlog := row.Flow, activity.Progress(row)
-	if !backlog.HasDatedBacklog() || !canJudgeBacklog(f) || findStall(row) != nil {
+	if !backlog.HasDatedBacklog() && !wasSeenToWait(row) || !canJudgeBacklog(f) || findStall(row) != nil {
 		return nil
 	}
 	taskStart, isTaskStartKnown := f.LastSourceTaskStartTime()
@@ -44,6 +44,9 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 		idleMs:           f.Model.SnapshotStartMs - max(backlog.OldestTimestampMs, backlog.LastProgressMs, taskStart),
 		isTaskStartKnown: isTaskStartKnown,
 	}
+	if !backlog.HasDatedBacklog() {
+		p.idleMs = backlog.Standstill.DurationMs
+	}
 	p.cause = p.findCause(taskStart)
 	isOverdue := backlog.State == lag.Stalled && p.idleMs >= backlogDeadlineMs(f, backlog)
 	cannotBegin := p.cause == causeNoResetPolicy && !backlog.HasAdvanced
@@ -51,6 +54,26 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	return p
+}
+
+// wasSeenToWait reports whether offsets that must hold records to replicate have waited from one snapshot to another.
+func wasSeenToWait(row flow.GroupPartition) bool {
+	p, connector := activity.Progress(row), row.SourceConnector()
+	mayOmitRecords := connector.UsesReadCommitted() || connector.MayDropRecords()
+	return p.Standstill.HadBacklog && p.Standstill.Offsets > lag.MaxGap && row.TargetEnd().OrZero() > 0 && !mayOmitRecords
+}
+
+// AwaitsProofOfStall reports whether the partition's backlog is overdue, and only a later snapshot can rule out that
+// the source task has just started.
+func AwaitsProofOfStall(row flow.GroupPartition) bool {
+	p, isOverdue := findOverdueBacklog(row).(overdueBacklog)
+	isJudged := isOverdue && backlogUnknownReason(row.Flow.Model, flow.CheckSubject{Flow: row.Flow, Row: row}) == nil
+	return isJudged && p.cause == causeNotFound && p.mayHaveJustStarted()
+}
+
+// mayHaveJustStarted reports whether the source task may have had no time to poll.
+func (p overdueBacklog) mayHaveJustStarted() bool {
+	return !p.isTaskStartKnown && p.backlog.UnchangedMs < activity.ReplicationDeadlines(p.row.Flow).StandstillMs
 }
 
 // backlogDeadlineMs returns how long a backlog may show no progress. A partition of which nothing was replicated may
@@ -145,7 +168,7 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		Consequence: "The partition's pending records are not on " + f.Target + ", and waiting will not bring them " +
 			"there.",
 	}
-	if !p.isTaskStartKnown || p.cause == causeStartsAtLatest || p.cause == causeMayAwaitItsTurn {
+	if p.mayHaveJustStarted() || p.cause == causeStartsAtLatest || p.cause == causeMayAwaitItsTurn {
 		fd.Severity = finding.Warning
 	}
 	fd.AddEvidence("replication lag", p.backlog.Records)
