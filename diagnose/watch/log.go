@@ -101,7 +101,10 @@ func (l *Log) verdictChanges(r *finding.Report) []Event {
 		message = r.Findings[0].Title + ". " + r.Findings[0].Consequence
 	} else if len(r.Findings) > 0 && (message == "" || r.Summary.Verdict == finding.VerdictBroken) {
 		title := finding.LookupCode(r.Findings[0].Code).Title
-		if message != "" {
+		switch {
+		case message != "" && r.Summary.ExpectedGroups == 0:
+			title += "; "
+		case message != "":
 			title += ". If you fail over now, "
 		}
 		message = title + message

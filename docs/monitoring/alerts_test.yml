@@ -186,6 +186,23 @@ tests:
           - {value: 480, labels: '{alertname="MM2DoctorNotFollowing", flow="a->b", job="failing"}'}
           - {value: 480, labels: '{alertname="MM2DoctorNotFollowing", flow="a->b", job="watch"}'}
 
+  - name: from second 300 on, the target has a gap that no group has yet to consume, or one that a group has
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b"}', values: 1+0x60}
+      - {series: 'mm2doctor_findings{flow="a->b", job="records", code="MM2D-123", severity="error"}', values: _x10 1+0x50}
+      - {series: 'mm2doctor_groups{flow="a->b", job="records", outcome="records_missing"}', values: 0+0x60}
+      - {series: 'mm2doctor_findings{flow="a->b", job="standby", code="MM2D-123", severity="error"}', values: _x10 1+0x50}
+      - {series: 'mm2doctor_groups{flow="a->b", job="standby", outcome="records_missing"}', values: 0+0x9 1+0x50}
+    promql_expr_test:
+      - expr: *began
+        eval_time: 30m
+        exp_samples:
+          - {value: 480, labels: '{alertname="MM2DoctorRecordsLost", flow="a->b", job="records"}'}
+          - {value: 480, labels: '{alertname="MM2DoctorWouldSkip", flow="a->b", job="standby", outcome="records_missing"}'}
+          - {value: 600, labels: '{alertname="MM2DoctorErrorFinding", flow="a->b", job="records", code="MM2D-123"}'}
+          - {value: 600, labels: '{alertname="MM2DoctorErrorFinding", flow="a->b", job="standby", code="MM2D-123"}'}
+
   - name: from second 300 on, a move is disputed, a declared drill is under way, or one is overdue
     interval: 30s
     input_series:

@@ -102,6 +102,22 @@ groups:
             `mm2doctor explain MM2D-110` for the fix.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-110.md
 
+      # While a group has yet to consume the records, MM2DoctorWouldSkip fires instead.
+      - alert: MM2DoctorRecordsLost
+        expr: |
+          max by (namespace, job, flow) (mm2doctor_findings{job=~".*", code="MM2D-123", severity="error"}) > 0
+          unless max by (namespace, job, flow) (mm2doctor_groups{job=~".*", outcome="records_missing"}) > 0
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Replication in {{ $labels.flow }} has lost records'
+          description: >-
+            The target has a gap that MirrorMaker 2 will not fill. `mm2doctor diagnose` on the configuration prints its size, and the
+            entry that accepts it. See `mm2doctor explain MM2D-123`.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-123.md
+
       - alert: MM2DoctorWouldSkip
         expr: |
           max by (namespace, job, flow, outcome) (
