@@ -17,6 +17,7 @@ func TestInvalidSettingsAreRejected(t *testing.T) {
 		{"ignore:\n- rules: MM2D-999\n  reason: x\n", 2, 10, "MM2D-999"},
 		{"ignore:\n- rules: [MM2D-301, no-such-slug]\n  reason: x\n", 2, 21, "no-such-slug"},
 		{"ignore:\n- {rules: MM2D-301, reason: x, expires: tomorrow}\n", 2, 41, "not a date"},
+		{"ignore:\n- {rules: MM2D-123, reason: x, before: 2027-03-31}\n", 2, 40, "not a time"},
 		{"ignore:\n- {rules: MM2D-301, reason: x, until: 1}\n", 2, 32, "until"},
 		{"ignores: []\n", 1, 1, "ignores"},
 		{"severity: {MM2D-301: off}\n", 1, 22, "entry with a reason"},

@@ -39,6 +39,9 @@ func FindGaps(e Evidence) (gaps Gaps) {
 	}
 	e.Syncs = WithReached(e.Syncs, syncstore.Sync{Upstream: e.Source.Start, Downstream: e.Target.End})
 	e.Source.Start = oldest.Upstream // or Find would omit the holes that the source has deleted
+	if e.Excuse == Unrelated { // or Find would not even measure the holes
+		e.Excuse = Transform
+	}
 	holes := Find(e)
 	for _, h := range holes.All {
 		if h.Target.End < e.Target.Start {
@@ -47,6 +50,9 @@ func FindGaps(e Evidence) (gaps Gaps) {
 		missing, left := h.MissingFrom(h.Source.Start, e.Excuse), holes.LeftBehind.OffsetsIn(h)
 		gaps.LeftBehind += left
 		missing = Count{Min: missing.Min - left, Max: max(0, missing.Max-left)}
+		if e.Excuse == Markers && !h.wasRead() { // each lost record may have had a marker of its own
+			missing.Min = (missing.Min + 1) / 2
+		}
 		if missing.Min <= 0 || !e.Excuse.ExpectsEveryRecord() {
 			gaps.Excused += missing.Max
 			continue

@@ -170,7 +170,7 @@ func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
 	}
 	text := "Let the groups consume past the missing records on " + f.Source + " before a failover: MirrorMaker 2 " +
-		"does not go back for them. Use errors.tolerance=none, so that a rejected record fails the task instead " +
-		"of being dropped. The task's error then gives the reason (MM2D-119)."
+		"does not go back for them. Then accept the gap, as diagnose will show. Use errors.tolerance=none, so that a " +
+		"rejected record fails the task instead of being dropped. The task's error then gives the reason (MM2D-119)."
 	return repair.MM2Fix(text, 0, steps...)
 }

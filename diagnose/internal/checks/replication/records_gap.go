@@ -102,6 +102,9 @@ func (p partitionGap) Finding() *finding.Finding {
 			finding.CountOf(gap.Missing).WithNoun("record"), row.Topic, row.Part, gap.Source.Start, gap.Source.End, p.describeCause()),
 		Consequence: "Consumers on " + f.Target + " never receive these records: MirrorMaker 2 does not go back for them.",
 	}
+	if gap.Missing.Min < gap.Missing.Max && row.HoleExcuse() == loss.Markers {
+		fd.Consequence += " The count is a range because some offsets may have held transaction markers."
+	}
 	if total.missing != gap.Missing {
 		fd.Cause += fmt.Sprintf(". All gaps together lack %s in %s",
 			finding.CountOf(total.missing).WithNoun("record"), finding.CountWithNoun(total.partitions, "partition"))
