@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/chain"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -72,7 +73,8 @@ func (e *engine) faultsBySubject() map[subjectKey][]*finding.Finding {
 	faults := map[subjectKey][]*finding.Finding{}
 	for _, c := range e.candidates {
 		fd := c.finding
-		if fd.Severity < finding.Warning || fd.IsLikely || fd.IsInconclusive() || c.rootCause().acceptReason != "" {
+		breaksNoLink := fd.Severity < finding.Warning || fd.Kind == check.KindGap
+		if breaksNoLink || fd.IsLikely || fd.IsInconclusive() || c.rootCause().acceptReason != "" {
 			continue
 		}
 		subjects := fd.Subjects

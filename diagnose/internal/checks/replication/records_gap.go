@@ -106,7 +106,7 @@ func (p partitionGap) Finding() *finding.Finding {
 		fd.Consequence += " The count is a range because some offsets may have held transaction markers."
 	}
 	if total.missing != gap.Missing {
-		fd.Cause += fmt.Sprintf(". All gaps together lack %s in %s",
+		fd.Cause += fmt.Sprintf(". All gaps, accepted or not, lack %s in %s",
 			finding.CountOf(total.missing).WithNoun("record"), finding.CountWithNoun(total.partitions, "partition"))
 	}
 	fd.AddEvidence("before the gap", finding.FormatOffsetPair(gap.Source.Start, gap.Target.Start))
