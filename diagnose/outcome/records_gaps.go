@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -88,7 +87,7 @@ func harmlessReason(row flow.GroupPartition, gap loss.Gap) finding.NotCountedRea
 		return finding.SettingsUnknown
 	case strings.HasSuffix(row.Topic, repartitionSuffix):
 		return finding.MayBePurged
-	case gap.IsAtEnd && residence.PurposeOf(f).Kind == mm2.BeingLeft, spansFailback(row, gap):
+	case gap.IsAtEnd && residence.IsBeingLeft(f), spansFailback(row, gap):
 		return finding.MayBeOfFailover
 	}
 	return ""

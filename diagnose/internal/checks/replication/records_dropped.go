@@ -22,14 +22,10 @@ var dropped = check.Check{
 	Code:               codes.RecordsDropped,
 	Granularity:        finding.PerGroupPartition,
 	SplitBy:            finding.PerTopic,
-	Applies:            mayMissRecords,
+	Applies:            flow.MayPassCheckpointFilters,
 	SkipReason:         droppedUnknownReason,
 	RequiredForVerdict: true,
 }.OnRow(findDroppedRecords)
-
-func mayMissRecords(model *flow.Model, s flow.CheckSubject) bool {
-	return flow.MayPassCheckpointFilters(model, s) && mayCarryGroups(s.Flow)
-}
 
 // findDroppedRecords reports offsets after the group's committed offset that have no record on the target. If they may be
 // transaction markers, it reports them only for a connector that can drop records.

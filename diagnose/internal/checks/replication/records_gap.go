@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 )
@@ -25,12 +24,8 @@ var gapInPartition = check.Check{
 
 // isJudgedForGaps is false with --group, which asks only what those groups would miss.
 func isJudgedForGaps(model *flow.Model, s flow.CheckSubject) bool {
-	asksAboutGroups := s.Flow.SelectedByFlag.Groups && mayCarryGroups(s.Flow)
-	return !asksAboutGroups && flow.MayBeReplicatedPartition(model, s)
+	return !s.Flow.SelectedByFlag.Groups && flow.MayBeReplicatedPartition(model, s)
 }
-
-// mayCarryGroups reports whether groups may move to the flow's target. They do so along a return flow, in a failback.
-func mayCarryGroups(f *flow.Flow) bool { return !residence.IsJudgedByRecordsAlone(f) }
 
 // findGap reports records that replication has passed and the target never got. While a group has yet to consume some,
 // the finding on that group stands for the partition.
@@ -43,7 +38,7 @@ func findGap(row flow.GroupPartition) check.Problem {
 }
 
 func isReportedForGroup(row flow.GroupPartition) bool {
-	if !mayMissRecords(row.Flow.Model, flow.CheckSubject{Flow: row.Flow, Row: row}) {
+	if !flow.MayPassCheckpointFilters(row.Flow.Model, flow.CheckSubject{Flow: row.Flow, Row: row}) {
 		return false
 	}
 	p, isDropped := findDroppedRecords(row).(droppedRecords)
