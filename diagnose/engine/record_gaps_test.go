@@ -21,8 +21,8 @@ import (
 
 func recordsIn(s *snapshot.Snapshot) finding.RecordArrival {
 	model := flow.NewModel(s)
-	_, topics, _ := selection.Apply(model)
-	return outcome.RecordsOf(model.Flows[0], topics)
+	selection.Apply(model)
+	return outcome.RecordsOf(model.Flows[0], nil)
 }
 
 func findingsOf(r *finding.Report, code finding.Code) []finding.Finding {

@@ -38,8 +38,9 @@ func FindGaps(e Evidence) (gaps Gaps) {
 		gaps.BeforeSyncs = max(0, oldest.Upstream-oldest.Downstream)
 	}
 	e.Syncs = WithReached(e.Syncs, syncstore.Sync{Upstream: e.Source.Start, Downstream: e.Target.End})
-	e.Source.Start = oldest.Upstream // or Find would omit the holes that the source has deleted
-	if e.Excuse == Unrelated { // or Find would not even measure the holes
+	// Find would omit the holes that the source has deleted, and all of a partition that is both compacted and transformed.
+	e.Source.Start = oldest.Upstream
+	if e.Excuse == Unrelated {
 		e.Excuse = Transform
 	}
 	holes := Find(e)
