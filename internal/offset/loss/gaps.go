@@ -38,7 +38,11 @@ func FindGaps(e Evidence) (gaps Gaps) {
 		gaps.BeforeSyncs = max(0, oldest.Upstream-oldest.Downstream)
 	}
 	e.Syncs = WithReached(e.Syncs, syncstore.Sync{Upstream: e.Source.Start, Downstream: e.Target.End})
-	e.Source.Start = oldest.Upstream // or Find would omit the holes that the source has deleted
+	// Find would omit the holes that the source has deleted, and all of a partition that is both compacted and transformed.
+	e.Source.Start = oldest.Upstream
+	if e.Excuse == Unrelated {
+		e.Excuse = Transform
+	}
 	holes := Find(e)
 	for _, h := range holes.All {
 		if h.Target.End < e.Target.Start {
@@ -47,6 +51,9 @@ func FindGaps(e Evidence) (gaps Gaps) {
 		missing, left := h.MissingFrom(h.Source.Start, e.Excuse), holes.LeftBehind.OffsetsIn(h)
 		gaps.LeftBehind += left
 		missing = Count{Min: missing.Min - left, Max: max(0, missing.Max-left)}
+		if e.Excuse == Markers && !h.wasRead() { // each lost record may have had a marker of its own
+			missing.Min = (missing.Min + 1) / 2
+		}
 		if missing.Min <= 0 || !e.Excuse.ExpectsEveryRecord() {
 			gaps.Excused += missing.Max
 			continue
