@@ -73,10 +73,11 @@ func (t *trial) judgeText(effects []gate.Effect) *objection {
 
 // checkConditions objects to a fix for production on the target that is safe only with production on the source.
 func (t *trial) checkConditions() *objection {
-	if !t.conditions.Has(gate.ProductionMoved) || !t.conditions.Has(gate.ProductionStayed) {
+	f := t.main.Flow
+	if f == nil || !slices.Contains(t.conditions, gate.ProductionMovedTo(f.Target)) || !slices.Contains(t.conditions, gate.ProductionStillOn(f.Source)) {
 		return nil
 	}
-	return &objection{text: ifProductionMoved(t.main.Flow)}
+	return &objection{text: ifProductionMoved(f)}
 }
 
 func ifProductionMoved(f *flow.Flow) string {

@@ -282,7 +282,7 @@ func TestRestartOfSourceTasksWarnsOfAFailover(t *testing.T) {
 		f.Moves = &snapshot.RecordedMoves{FailedOver: []string{"billing"}}
 	})
 	for connector, want := range map[string]bool{flow.SourceConnectorClass: true, flow.CheckpointConnectorClass: false} {
-		if text := try(f, RestartStep{connector}).Text; strings.HasPrefix(text, "Groups have failed over") != want {
+		if text := try(f, RestartStep{connector}).Text; strings.Contains(text, "Groups have failed over") != want {
 			t.Errorf("%s: %s", connector, text)
 		}
 	}

@@ -86,7 +86,7 @@ func unless(isHarmful tristate.Value, refusal Refusal, safe Condition) Decision 
 }
 
 func judgeConnector(e Effect, facts Facts) Decision {
-	isDeclaredForRecords := facts.Purpose == mm2.Purpose{Kind: mm2.RecordsOnly, Basis: mm2.ByDeclaration}
+	isDeclaredForRecords := facts.Purpose.Kind == mm2.RecordsOnly && facts.Purpose.Basis == mm2.ByDeclaration
 	switch {
 	case facts.IsMissing:
 		return Decision{Refusal: NoSuchConnector}

@@ -12,6 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -62,9 +64,12 @@ func (p stoppedGroups) Finding() *finding.Finding {
 }
 
 func (p stoppedGroups) Fixes(m check.MergedFinding) []repair.Fix {
-	intended := "If the group will not fail over, delete it on " + m.Flow.Target + ", so that nobody relies on its " +
-		"old offsets."
-	return slices.Concat(p.wayBackFix(), p.excluded.Fixes(m), repair.KafkaFix(intended, 0))
+	intended := repair.Fix{
+		Mode:    mm2.ModeKafka,
+		Text:    "If the group will not fail over, delete it on " + m.Flow.Target + ", so that nobody relies on its old offsets.",
+		Effects: repair.OnGroups(gate.Delete, m.Flow.Target, m.Finding.Subject.Group),
+	}
+	return slices.Concat(p.wayBackFix(), p.excluded.Fixes(m), []repair.Fix{intended})
 }
 
 // wayBackFix points to the steps that follow a failback. They also restore the flow's topics and start offsets, which

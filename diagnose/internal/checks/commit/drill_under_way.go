@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -57,5 +58,8 @@ func (p openDrill) Fixes(check.MergedFinding) []repair.Fix {
 		Text:    "stop the test consumers, and rewind the standby",
 		Command: repair.EndDrillCommand(p.flow, &p.drill),
 		Undo:    finding.UndoNotNeeded,
+		Effects: slices.Concat(
+			repair.OnGroups(gate.Stop, p.drill.Standby, p.drill.Groups...),
+			repair.OnGroups(gate.Rewind, p.drill.Standby, p.drill.Groups...)),
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -146,6 +147,7 @@ func (c conflictingTypes) Fixes(check.MergedFinding) []repair.Fix {
 		Program:     shell.GroupTool{Command: deletion, Success: "was successful"},
 		Destructive: true,
 		Undo:        "none: its offsets there are lost",
+		Effects:     repair.OnGroups(gate.Delete, f.Target, group),
 	}
 	inUse := repair.Doubt{
 		Alternative: "another application uses the group on " + f.Target,

@@ -10,6 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -60,14 +62,21 @@ func (p disputedMove) Fixes(check.MergedFinding) []repair.Fix {
 		Text:    "rewind the standby",
 		Command: repair.EndMoveAsDrillCommand(f, move.Wave),
 		Undo:    "none: the history then has the move as a drill",
+		Effects: repair.OnGroups(gate.Rewind, move.To, move.Groups...),
 	}
 	ifReal := repair.ManualStep{
 		Text:    "confirm the move",
 		Command: repair.ConfirmMoveCommand(f, move.Wave),
 		Undo:    "none: the history then has the move as real",
 	}
-	return slices.Concat(
-		repair.KafkaFix(fmt.Sprintf("If production stayed on %s, end that move as a drill.", move.From), 0, ifDrill),
-		repair.KafkaFix(fmt.Sprintf("If production runs on %s, stop the stragglers on %s.", move.To, move.From), 0, ifReal),
-	)
+	return []repair.Fix{
+		{Mode: mm2.ModeKafka, If: gate.ProductionStillOn(move.From), Text: "End that move as a drill.", Steps: []repair.Step{ifDrill}},
+		{
+			Mode:    mm2.ModeKafka,
+			If:      gate.ProductionMovedTo(move.To),
+			Text:    "Stop the stragglers on " + move.From + ".",
+			Effects: repair.OnGroups(gate.Stop, move.From, move.Committing...),
+			Steps:   []repair.Step{ifReal},
+		},
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -80,10 +81,16 @@ func (p unusableStorageTopic) Fixes(check.MergedFinding) []repair.Fix {
 	if p.fault.Kind == steps.OnePartition {
 		return repair.KafkaFix(newConfigTopicText, 0)
 	}
-	return repair.KafkaFix("Make the topic compacted only, then start any worker that has exited.", 0, repair.TopicConfigStep{
+	compact := repair.TopicConfigStep{
 		Text:    "keep the newest record of each key",
 		Cluster: p.flow.Dst,
 		Topic:   p.name,
 		Values:  finding.NamedValues{snapshot.NameValue{Name: "cleanup.policy", Value: "compact"}},
-	})
+	}
+	return []repair.Fix{{
+		Mode:    mm2.ModeKafka,
+		Text:    "Make the topic compacted only, then start any worker that has exited.",
+		Steps:   []repair.Step{compact},
+		Effects: repair.OnFlow(gate.Start, p.flow),
+	}}
 }

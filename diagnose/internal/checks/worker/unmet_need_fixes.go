@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/resources"
@@ -52,8 +53,8 @@ func (p UnmetNeed) Fixes(check.MergedFinding) []repair.Fix {
 	case steps.OnePartition:
 		return repair.KafkaFix(newConfigTopicText, 0)
 	case steps.FreeName:
-		text := "Delete a colliding topic if nobody needs it. Otherwise choose an alias and a replication.policy.separator that " +
-			"give a free and legal name. Changing them renames every target topic."
+		text := "A colliding topic may be an application's original, so ask its owner whether it can go. Otherwise choose an alias and a " +
+			"replication.policy.separator that give a free and legal name. Changing them renames every target topic."
 		return repair.KafkaFix(text, wait, repair.ManualStep{Text: "make the name of the topic available and legal"}, p.restart())
 	case steps.PolicyConsent:
 		text := fmt.Sprintf("Meet the policy, for example with another %s, or have an administrator of %s create the topic.",
@@ -72,7 +73,7 @@ func (p UnmetNeed) restart() repair.Step {
 // restartStep restarts the connectors, or a Connect worker that runs none and so cannot be asked to.
 func restartStep(f *flow.Flow, connectors repair.RestartStep) repair.Step {
 	if f.Mode == mm2.ModeConnect && len(f.Tasks.OrZero()) == 0 && walk.Of(f).IsWorkerDown() {
-		return repair.ManualStep{Text: "restart the Connect worker, and submit the connectors if it has none"}
+		return repair.ManualStep{Text: "restart the Connect worker, and submit the connectors if it has none", Effects: repair.OnFlow(gate.Start, f)}
 	}
 	return connectors
 }
