@@ -140,6 +140,7 @@ func (s loadSettingsStep) plan(m *flowModel) action {
 	}
 	change, changed := m.model.unloaded, m.model.unloadedFlow
 	a := changed.plan(RestartStep(flow.SourceAndCheckpointConnectors))
+	a.isOptional = s.isLast // a process that stays stopped gets the settings at its next start
 	isInConfigTopic := change.connector != flow.WorkerComponent && change.name != keyEnabled
 	if !s.isLast && isInConfigTopic {
 		a.instructions = append(a.instructions, finding.FixStep{

@@ -50,6 +50,8 @@ type action struct {
 	// series is the same for steps that differ only in their subject; see joinSeries.
 	series string
 
+	// isOptional is set if the fix is of use without the step, so that the step's conditions are not those of the fix.
+	isOptional bool
 	// recordEdit, if set, notes in the model which file or resource fields the deployment has edited for the step.
 	recordEdit func()
 

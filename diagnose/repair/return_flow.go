@@ -107,6 +107,7 @@ func (r *ReturnFlow) render(text string, steps []Step, earlier ...Step) finding.
 		r.confirmLastingExclusion(t.instructions[first:])
 	}
 
+	t.askFirst()
 	isSecured := adminFile(f.Src) != "" || adminFile(f.Dst) != ""
 	createsConnector := f.RunsOnConnect() && !isEnabled(f) // that step has the note too
 	if len(r.Missing) > 0 && isSecured && !createsConnector {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -112,6 +113,7 @@ func RecommitOffsetStep(row flow.GroupPartition, offset int64) Step {
 		Text:    "commit the offset again on " + row.Flow.Target,
 		Program: chain(unchanged, ResetOffsetStep{Row: row}.command(offset)),
 		Undo:    "none needed: the offset is unchanged",
+		Effects: OnGroups(gate.Set, row.Flow.Target, row.Group),
 	}}
 }
 

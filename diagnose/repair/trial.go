@@ -59,7 +59,7 @@ func (t *trial) renderPart(steps []Step) []finding.FixStep {
 	if objection := t.run(steps); objection != nil {
 		return []finding.FixStep{{Text: objection.text}}
 	}
-	return withConditionsInTitles(joinSeries(t.instructions, t.series))
+	return joinSeries(t.instructions, t.series)
 }
 
 // trial applies the steps of one fix to the model, and collects what to print.
@@ -161,9 +161,13 @@ func (t *trial) take(step Step, a action) {
 	for _, instruction := range a.instructions {
 		instruction.Command = cmp.Or(shell.Inline(instruction.Program), instruction.Command)
 		instruction.UndoCommand = cmp.Or(shell.Inline(instruction.UndoProgram), instruction.UndoCommand)
+		if t.isPartial || a.isOptional {
+			instruction.Text = titleWithConditions(instruction)
+		} else { // askFirst puts them before the whole fix
+			t.conditions, instruction.OnlyIf = t.conditions.With(instruction.OnlyIf...), nil
+		}
 		t.instructions = append(t.instructions, instruction)
 		t.series = append(t.series, a.series)
-		t.conditions = t.conditions.With(instruction.OnlyIf...)
 		for _, alias := range shell.AdministeredClusters(instruction.Command) {
 			t.notes = appendSentence(t.notes, "Put an administrator's client properties in "+shell.AdminFile(alias)+".")
 		}

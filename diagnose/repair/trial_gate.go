@@ -86,11 +86,8 @@ func ifProductionMoved(f *flow.Flow) string {
 
 // askFirst puts the conditions of all steps before the first, because a fix that is given up halfway may do harm too.
 func (t *trial) askFirst() {
-	for i := range t.instructions {
-		t.instructions[i].OnlyIf = nil
-	}
 	if len(t.instructions) > 0 {
-		t.instructions[0].OnlyIf = t.conditions
+		t.instructions[0].OnlyIf = t.instructions[0].OnlyIf.With(t.conditions...)
 	}
 }
 
@@ -116,14 +113,13 @@ func askForProduction(fix *finding.Fix, f *flow.Flow, hasOtherAnswer bool) {
 	}
 }
 
-// withConditionsInTitles is for steps that are printed without the text of a fix.
-func withConditionsInTitles(steps []finding.FixStep) []finding.FixStep {
-	for i, step := range steps {
-		for _, c := range step.OnlyIf {
-			steps[i].Text = fmt.Sprintf("only if %s: %s", c, steps[i].Text)
-		}
+// titleWithConditions is for a step whose conditions the text of a fix does not state.
+func titleWithConditions(step finding.FixStep) string {
+	title := step.Text
+	for _, c := range step.OnlyIf {
+		title = fmt.Sprintf("only if %s: %s", c, title)
 	}
-	return steps
+	return title
 }
 
 // ReviewFileFix passes a fix of check through the gate again, with what the clusters show. effects are those of its steps.
