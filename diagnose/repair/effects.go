@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -50,6 +51,10 @@ func (s ResumeStep) effects(m *flowModel) []gate.Effect {
 }
 func (s RestartStep) effects(m *flowModel) []gate.Effect {
 	return m.starting(gate.Restart, s.restarted(m))
+}
+
+func (UpgradeStep) effects(m *flowModel) []gate.Effect {
+	return m.starting(gate.Restart, slices.DeleteFunc(slices.Clone(flow.SourceAndCheckpointConnectors), m.lacks))
 }
 
 // starting has no effect on a flow that an earlier step has disabled: its process starts without it.
