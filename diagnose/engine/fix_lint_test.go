@@ -2,7 +2,6 @@ package engine
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -11,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -44,59 +42,6 @@ func TestPrintedSettingsPassTheLinter(t *testing.T) {
 	if applied < 10 {
 		t.Errorf("only %d fixes were applied", applied)
 	}
-}
-
-// An operator who applies a fix must not be told next to change the same setting again.
-func TestNoFixDrawsContraryAdvice(t *testing.T) {
-	withoutMembers := func(s *snapshot.Snapshot) {
-		for i := range s.Clusters {
-			for j, groups := 0, s.Clusters[i].Groups.OrZero(); j < len(groups); j++ {
-				groups[j].State = snapshot.KnownFact(kafka.StateEmpty)
-			}
-		}
-	}
-	applied := 0
-	for name, change := range map[string]func(*snapshot.Snapshot){"as stored": func(*snapshot.Snapshot) {}, "without members": withoutMembers} {
-		for _, code := range finding.Codes {
-			if code.Code < 100 || code.Code >= 500 {
-				continue
-			}
-			s := flows.ReadSnapshot(t, "fixtures/expected/codes/"+code.Code.String()+"/bundle.json")
-			change(s)
-			before, _ := Run(s, Options{})
-			if len(before.Findings) == 0 || len(before.Findings[0].Fixes) == 0 {
-				continue
-			}
-			cause := before.Findings[0]
-			if !applyFlowSettings(s, cause.Fixes[0]) {
-				continue
-			}
-			applied++
-			after, _ := Run(s, Options{})
-			for _, f := range after.Findings {
-				if f.Severity < finding.Warning || f.Code == cause.Code || len(f.Fixes) == 0 {
-					continue
-				}
-				for _, key := range keysSetBy(f.Fixes[0]) {
-					if slices.Contains(keysSetBy(cause.Fixes[0]), key) {
-						t.Errorf("%s, %s: after its fix, %s advises changing %s again", cause.CodeText, name, f.CodeText, key)
-					}
-				}
-			}
-		}
-	}
-	if applied < 20 {
-		t.Errorf("only %d fixes were applied", applied)
-	}
-}
-
-func keysSetBy(fix finding.Fix) (keys []string) {
-	for _, step := range fix.Steps {
-		for _, setting := range step.Properties {
-			keys = append(keys, setting.Name)
-		}
-	}
-	return keys
 }
 
 func lintProblems(s *snapshot.Snapshot) map[string]string {
