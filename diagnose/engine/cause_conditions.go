@@ -124,7 +124,7 @@ func isInternalTopicACL(cause, _ *candidate) bool { return cause.check.Granulari
 func failedOnDenial(cause, effect *candidate) bool {
 	isDenial := func(t snapshot.TaskStatus) bool {
 		found := mm2.MatchFailureCause(t.Trace)
-		return t.State == "FAILED" && found != nil && found.ID == mm2.CauseAclDenied
+		return t.State == snapshot.Failed && found != nil && found.ID == mm2.CauseAclDenied
 	}
 	f := effect.subject.Flow
 	return f != nil && cause.finding.Kind != kindCauseKnown && isNotGroupACL(cause, effect) &&

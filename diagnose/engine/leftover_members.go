@@ -47,7 +47,7 @@ func modelWithoutLeftoverMembers(s *snapshot.Snapshot, o Options) (*flow.Model, 
 func isStopInQuestion(model *flow.Model) bool {
 	return slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool {
 		d := residence.DepartureOf(f)
-		return d != nil && !d.IsOrderly && (f.Retirement == nil || !f.Retirement.IsAccountedFor) && activity.MayBeStopped(f)
+		return d != nil && !d.IsOrderly && (f.Retirement == nil || !f.Retirement.IsAccountedFor) && activity.StatusOf(f).MayBeStopped()
 	})
 }
 

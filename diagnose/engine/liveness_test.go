@@ -49,7 +49,7 @@ func laterSnapshot(t *testing.T, s *snapshot.Snapshot, ms int64) *snapshot.Snaps
 func setTaskStates(s *snapshot.Snapshot, state string, at int64) {
 	ts, _ := s.Flows[0].Tasks.Get()
 	for i := range ts {
-		ts[i].State, ts[i].Time = state, at
+		ts[i].State, ts[i].Time = snapshot.ConnectorState(state), at
 	}
 }
 

@@ -80,7 +80,7 @@ func (e *engine) reportLogErrors(f *flow.Flow) {
 func (e *engine) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 	out := map[string]*candidate{}
 	for _, t := range f.Tasks.ValueOr(nil) {
-		if cause := mm2.MatchFailureCause(t.Trace); t.State == "FAILED" && cause != nil {
+		if cause := mm2.MatchFailureCause(t.Trace); t.State == snapshot.Failed && cause != nil {
 			if x := e.proposeFatalCause(f, failureCodes[t.Connector], cause); x != nil {
 				out[cause.ID] = x
 			}

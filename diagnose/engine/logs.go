@@ -147,7 +147,7 @@ func isLogOnlyEvidence(f *flow.Flow) bool {
 
 func hasRunningTask(f *flow.Flow, connector string) bool {
 	return slices.ContainsFunc(f.Tasks.ValueOr(nil), func(t snapshot.TaskStatus) bool {
-		return t.Connector == connector && t.Task >= 0 && t.State == "RUNNING"
+		return t.Connector == connector && t.Task >= 0 && t.State == snapshot.Running
 	})
 }
 

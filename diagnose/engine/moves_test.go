@@ -70,7 +70,7 @@ func isRecorded(moves snapshot.RecordedMoves) moveStep {
 func connectorsAre(state string) moveStep {
 	return func(s *snapshot.Snapshot) {
 		for i, tasks := 0, s.Flows[0].Tasks.OrZero(); i < len(tasks); i++ {
-			tasks[i].State = state
+			tasks[i].State = snapshot.ConnectorState(state)
 		}
 	}
 }

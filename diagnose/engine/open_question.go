@@ -91,7 +91,7 @@ func likelyCauses(guesses []guess) (causes []string) {
 
 func guessesForGap(row flow.GroupPartition) []guess {
 	f := row.Flow
-	if activity.SignOfStop(f) != "" || row.TargetPartition().Known() && outcome.IsReplicationStalled(row) {
+	if activity.StatusOf(f).SignOfStop() != "" || row.TargetPartition().Known() && outcome.IsReplicationStalled(row) {
 		return []guess{{true, "MirrorMaker 2 is stopped"}, {true, "its source connector has failed or is paused"}}
 	}
 	switch outcome.GapOf(row) {

@@ -49,7 +49,7 @@ var codesOfAwaitedOffsets = []finding.Code{
 // moved from a rewind (KAFKA-19794). The finding about the stopped flow names the groups that have yet to move.
 func hasEndedOffsetSync(f *flow.Flow) bool {
 	haveAllMoved := residence.PurposeOf(f).NoOffsetsBy == mm2.ByClusters
-	return (haveAllMoved || isLeftInOrder(f)) && activity.AreCheckpointsAtRest(f)
+	return (haveAllMoved || isLeftInOrder(f)) && activity.StatusOf(f).AreCheckpointsAtRest()
 }
 
 func isLeftInOrder(f *flow.Flow) bool {

@@ -100,7 +100,7 @@ func needsNoGroups(model *flow.Model, r *finding.Report) bool {
 			return false
 		}
 		if residence.IsReturnFlow(f) {
-			liveness, _ := activity.Liveness(f)
+			liveness := activity.StatusOf(f).Process
 			_, hasWritten := activity.LastActivity(f)
 			return liveness != activity.LivenessRunning && !hasWritten
 		}

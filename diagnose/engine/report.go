@@ -255,7 +255,7 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 		File:   f.File,
 		MM2:    releaseInfo(f.PossibleReleases()),
 	}
-	p, _ := activity.Liveness(f)
+	p := activity.StatusOf(f).Process
 	out.Running = [...]string{
 		activity.LivenessUnknown: "untold",
 		activity.LivenessRunning: "yes",
@@ -272,7 +272,7 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	purpose := residence.PurposeOf(f)
 	out.Purpose = finding.PurposeInfo{Kind: purpose.Kind.String(), Basis: purpose.Basis.String()}
 	if f.Retirement == nil && !isLeftInOrder(f) && out.Running != "no" && f.Src.IsListed() {
-		out.SignOfStop = activity.SignOfStop(f)
+		out.SignOfStop = activity.StatusOf(f).SignOfStop()
 	}
 	last, _ := activity.LastActivity(f)
 	out.LastActivity = last.Report(f)

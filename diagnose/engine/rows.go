@@ -166,7 +166,7 @@ func isOnlyFigure(f *finding.Finding) bool {
 func isOfOtherPath(f *finding.Finding, row flow.GroupPartition) bool {
 	switch f.Code {
 	case codes.SourceConnectorNotWorking:
-		return activity.IsReplicationDown(row.Flow) && !activity.IsReplicationDown(row.SourceConnector())
+		return activity.StatusOf(row.Flow).IsReplicationDown() && !activity.StatusOf(row.SourceConnector()).IsReplicationDown()
 	case codes.RecordsArriveTwice:
 		return len(row.Flow.SourceConnectorsOf(row.Topic)) == 1
 	}

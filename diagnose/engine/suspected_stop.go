@@ -77,8 +77,8 @@ func evidenceOfStop(row flow.GroupPartition, holdup finding.Holdup) string {
 	ago := func(ms int64) string { return finding.FormatAge(f.Model.SnapshotEndMs - f.Model.WriteTime(ms)) }
 	switch holdup {
 	case finding.HoldupProcess:
-		_, why := activity.Liveness(f)
-		return cmp.Or(activity.SignOfStop(f), why)
+		why := activity.StatusOf(f).Evidence
+		return cmp.Or(activity.StatusOf(f).SignOfStop(), why)
 	case finding.HoldupReplication:
 		return fmt.Sprintf("%s-%d has a replication lag of %s, and shows no progress", row.Topic, row.Part, activity.FormatBacklog(activity.Progress(row)))
 	case finding.HoldupOffsetSyncs:

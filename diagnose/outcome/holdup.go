@@ -59,7 +59,7 @@ func (d Decision) suspectedStop() finding.Holdup {
 }
 
 func isMM2Silent(f *flow.Flow) bool {
-	return activity.SignOfStop(f) != "" || activity.MM2DownReason(f) != nil
+	return activity.StatusOf(f).SignOfStop() != "" || activity.MM2DownReason(f) != nil
 }
 
 // LacksNewRecords reports whether the partition's records do not arrive on the target, with or without a known cause.

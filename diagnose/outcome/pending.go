@@ -68,7 +68,7 @@ func awaitsTopicOnConnect(row flow.GroupPartition) bool {
 // stallReason returns what is known about why pending work of the flow does not get done, as the end of a sentence.
 func stallReason(row flow.GroupPartition) string {
 	f := row.Flow
-	if state, _ := activity.Liveness(f); state >= activity.LivenessSuspect {
+	if activity.StatusOf(f).IsProcessMissing() {
 		return "; MirrorMaker 2 may be stopped, frozen or restarting"
 	}
 	var reason string
@@ -164,7 +164,7 @@ func HasReplicationLag(row flow.GroupPartition) bool {
 		return false
 	}
 	p := activity.Progress(row)
-	liveness, _ := activity.Liveness(row.Flow)
+	liveness := activity.StatusOf(row.Flow).Process
 	mayBeUnseen := liveness == activity.LivenessUnknown && p.NextUnknown != nil && !p.Waiting.IsAtMost(p.Allowance.ForFault)
 	return p.Records > 0 || p.HasUnconfirmedGrowth || mayBeUnseen
 }

@@ -67,7 +67,7 @@ func arrivalState(f *flow.Flow, a finding.RecordArrival) (_ finding.ArrivalState
 	switch {
 	case f.Src.Topics.Unknown():
 		return finding.ArrivalUnknown, "the topics of " + f.Source + " could not be read"
-	case activity.IsReplicationDown(f):
+	case activity.StatusOf(f).IsReplicationDown():
 		return finding.ArrivalStopped, ""
 	case a.StalledPartitions > 0:
 		return finding.ArrivalStalled, ""

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -148,13 +149,13 @@ func (d connect) awaitSetting(key settingKey, value string, isWanted bool) shell
 		shown.Failure = d.ConnectorName(key.connector) + " does not have the new " + key.name
 	}
 	if !d.isHalted(key.connector) {
-		shown.Obstacles = []condition{d.connectorIs(key.connector, statePaused), d.connectorIs(key.connector, stateFailed)}
+		shown.Obstacles = []condition{d.connectorIs(key.connector, snapshot.Paused), d.connectorIs(key.connector, snapshot.Failed)}
 	}
 	return await(shown, connectLimit)
 }
 
 // connectorIs is an obstacle that looks only at the connector itself: one with failed tasks still configures them.
-func (d connect) connectorIs(connector string, state connectorState) condition {
+func (d connect) connectorIs(connector string, state snapshot.ConnectorState) condition {
 	goal := d.ConnectorName(connector) + " is " + string(state)
 	return condition{
 		Goal:    goal,
@@ -189,7 +190,7 @@ func (d connect) restart(connectors []string) action {
 		return finding.FixStep{
 			Text:       "restart the connector " + d.ConnectorName(connector) + " and its tasks",
 			Interrupts: []string{d.ConnectorName(connector)},
-			Program:    chain(d.restartCommand(connector), d.awaitRunning(connector, d.connectorIs(connector, statePaused))),
+			Program:    chain(d.restartCommand(connector), d.awaitRunning(connector, d.connectorIs(connector, snapshot.Paused))),
 			Undo:       finding.UndoNotNeeded,
 		}
 	})}
@@ -337,7 +338,7 @@ func (d connect) resume(connector string) action {
 		Undo:        "pause it again",
 		UndoProgram: chain(d.send("-X PUT", connector, "/pause"), await(d.isPaused(connector), connectLimit)),
 	}
-	if d.stateOf(connector) == stateStopped {
+	if d.stateOf(connector) == snapshot.Stopped {
 		instruction.Undo, instruction.UndoProgram = "stop it again", d.stopCommand(connector)
 	}
 	return action{instructions: []finding.FixStep{instruction}}

@@ -82,9 +82,9 @@ func TestConnectorStateFromStrimziResource(t *testing.T) {
 		f := flowIn(c.mode, func(f *snapshot.Flow) {
 			f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Checkpoint: []snapshot.ConfigEntry{{Key: "state", Value: c.state, File: "mm2.yaml", Line: 17}}})
 			if c.status != "" {
-				statuses := []snapshot.TaskStatus{{Connector: flow.CheckpointConnectorClass, Task: -1, State: c.status}}
+				statuses := []snapshot.TaskStatus{{Connector: flow.CheckpointConnectorClass, Task: -1, State: snapshot.ConnectorState(c.status)}}
 				if c.status == "RUNNING" {
-					statuses = append(statuses, snapshot.TaskStatus{Connector: flow.CheckpointConnectorClass, Task: 0, State: c.status})
+					statuses = append(statuses, snapshot.TaskStatus{Connector: flow.CheckpointConnectorClass, Task: 0, State: snapshot.ConnectorState(c.status)})
 				}
 				f.Tasks = snapshot.KnownFact(statuses)
 			}

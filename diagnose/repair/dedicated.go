@@ -36,7 +36,7 @@ func (d dedicated) set(changes []settingChange) action {
 	}
 
 	edit := finding.FixStep{Text: "set " + settingNames(edits) + " for " + d.Name(), File: PropertiesFilePath(d.Flow), Undo: undoText(edits)}
-	if d.states[flow.SourceConnectorClass] != stateStopped {
+	if d.states[flow.SourceConnectorClass] != snapshot.Stopped {
 		edit.Undo += ", and restart MirrorMaker 2"
 	}
 	if edits[0].name == keyEnabled && edits[0].value == "false" {
@@ -159,7 +159,7 @@ func (loadSettingsStep) apply(m *flowModel) {
 
 // needsRestart reports whether a dedicated MirrorMaker 2 runs without the last change to its file.
 func (m *model) needsRestart() bool {
-	return m.unloaded != nil && m.unloadedFlow.states[flow.SourceConnectorClass] != stateStopped
+	return m.unloaded != nil && m.unloadedFlow.states[flow.SourceConnectorClass] != snapshot.Stopped
 }
 
 // WaitForNewSettings appends a step that puts the changed settings into effect before the following steps begin.

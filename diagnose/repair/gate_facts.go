@@ -51,7 +51,7 @@ func (m *flowModel) hasNeverHad(class string) bool {
 }
 
 func (m *flowModel) isKnownToRun(class string) bool {
-	liveness, _ := activity.Liveness(m.Flow)
+	liveness := activity.StatusOf(m.Flow).Process
 	return liveness == activity.LivenessRunning && activity.ConnectorDownReason(m.Flow, class) == ""
 }
 

@@ -30,8 +30,8 @@ type flowModel struct {
 	deployment deployment
 
 	settings       map[settingKey]string
-	states         map[string]connectorState // by connector class
-	resourceFields map[string]any            // by JSON pointer into the KafkaMirrorMaker2 resource
+	states         map[string]snapshot.ConnectorState // by connector class
+	resourceFields map[string]any                     // by JSON pointer into the KafkaMirrorMaker2 resource
 	topicSettings  map[topicSettingKey]string
 	hasLoadedFile  bool // MirrorMaker 2 now runs with the user's file, which may differ from what it ran with
 	isCreated      bool // a step has created the source connector
@@ -41,16 +41,6 @@ type flowModel struct {
 
 type settingKey struct{ connector, name string }
 type topicSettingKey struct{ cluster, topic, name string }
-
-// connectorState is the state of a connector as Kafka Connect names it. It is empty if unknown.
-type connectorState string
-
-const (
-	stateRunning connectorState = "RUNNING"
-	statePaused  connectorState = "PAUSED"
-	stateStopped connectorState = "STOPPED"
-	stateFailed  connectorState = "FAILED"
-)
 
 // keyEnabled switches a flow of a dedicated MirrorMaker 2 on or off, as in a->b.enabled.
 const keyEnabled = "enabled"
@@ -63,7 +53,7 @@ func (m *model) of(f *flow.Flow) *flowModel {
 			Flow:           f,
 			model:          m,
 			settings:       map[settingKey]string{},
-			states:         map[string]connectorState{},
+			states:         map[string]snapshot.ConnectorState{},
 			resourceFields: map[string]any{},
 			topicSettings:  map[topicSettingKey]string{},
 		}
@@ -93,13 +83,13 @@ func (m *flowModel) storedSetting(connector, name string) snapshot.Fact[snapshot
 	return m.Setting(connector, name)
 }
 
-func (m *flowModel) stateOf(connector string) connectorState {
+func (m *flowModel) stateOf(connector string) snapshot.ConnectorState {
 	if state, isChanged := m.states[connector]; isChanged {
 		return state
 	}
 	for _, status := range m.Tasks.ValueOr(nil) {
 		if isConnector := status.Task < 0; isConnector && status.Connector == connector {
-			return connectorState(status.State)
+			return status.State
 		}
 	}
 	return ""
@@ -107,18 +97,18 @@ func (m *flowModel) stateOf(connector string) connectorState {
 
 // isHalted reports whether somebody has paused or stopped the connector.
 func (m *flowModel) isHalted(connector string) bool {
-	return m.stateOf(connector) == statePaused || m.stateOf(connector) == stateStopped
+	return m.stateOf(connector) == snapshot.Paused || m.stateOf(connector) == snapshot.Stopped
 }
 
 // setState records the new state of connectors. In dedicated mode they share a process, so all of them get it.
-func (m *flowModel) setState(connectors []string, state connectorState) {
+func (m *flowModel) setState(connectors []string, state snapshot.ConnectorState) {
 	if m.isDedicated() {
 		connectors = flow.SourceAndCheckpointConnectors
 	}
 	for _, connector := range connectors {
 		m.states[connector] = state
 	}
-	if state != stateRunning {
+	if state != snapshot.Running {
 		return
 	}
 	m.hasStarted = true

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // mskConnect is Amazon MSK Connect, which has its own API in place of Connect's REST API.
@@ -57,11 +58,11 @@ func (d mskConnect) describe(connector, query string) string {
 	return d.aws("describe-connector", connector) + " --query " + finding.ShellQuote(query) + " --output text"
 }
 
-func (d mskConnect) hasState(connector string, state connectorState) condition {
+func (d mskConnect) hasState(connector string, state snapshot.ConnectorState) condition {
 	return condition{
 		Goal:      d.ConnectorName(connector) + " is " + string(state),
-		Test:      outputIs(d.describe(connector, "connectorState"), string(state)),
-		Found:     d.describe(connector, "connectorState"),
+		Test:      outputIs(d.describe(connector, "snapshot.ConnectorState"), string(state)),
+		Found:     d.describe(connector, "snapshot.ConnectorState"),
 		Failure:   d.ConnectorName(connector) + " is not " + string(state) + "; its stateDescription has the reason",
 		Obstacles: []condition{d.hasFailed(connector)},
 	}
@@ -70,7 +71,7 @@ func (d mskConnect) hasState(connector string, state connectorState) condition {
 func (d mskConnect) hasFailed(connector string) condition {
 	return condition{
 		Goal:    d.ConnectorName(connector) + " has failed",
-		Test:    outputIs(d.describe(connector, "connectorState"), string(stateFailed)),
+		Test:    outputIs(d.describe(connector, "snapshot.ConnectorState"), string(snapshot.Failed)),
 		Failure: d.ConnectorName(connector) + " has FAILED; its stateDescription has the reason",
 	}
 }
@@ -121,9 +122,9 @@ func (d mskConnect) updateCommand(connector, patch string) shell.Statement {
 		`)" --connector-configuration file:///dev/stdin`
 	isUpdated := condition{
 		Goal: d.ConnectorName(connector) + " runs with these settings",
-		Test: "{ " + d.hasState(connector, stateRunning).Test + " && " + read + " | jq -en " +
+		Test: "{ " + d.hasState(connector, snapshot.Running).Test + " && " + read + " | jq -en " +
 			finding.ShellQuote("input | . == ("+mergeProgram(patch)+")") + " >/dev/null; }",
-		Found:     d.describe(connector, "connectorState"),
+		Found:     d.describe(connector, "snapshot.ConnectorState"),
 		Failure:   d.ConnectorName(connector) + " is not running with these settings; see list-connector-operations",
 		Obstacles: []condition{d.hasFailed(connector)},
 	}
@@ -134,7 +135,7 @@ func (d mskConnect) updateCommand(connector, patch string) shell.Statement {
 func (d mskConnect) restart(connectors []string) action {
 	var a action
 	for _, connector := range connectors {
-		if d.stateOf(connector) == stateFailed {
+		if d.stateOf(connector) == snapshot.Failed {
 			deletion, creation := d.stop([]string{connector}), d.start([]string{connector})
 			a.instructions = slices.Concat(a.instructions, deletion.instructions, creation.instructions)
 			a.warning = cmp.Or(a.warning, deletion.warning)
@@ -143,7 +144,7 @@ func (d mskConnect) restart(connectors []string) action {
 		a.instructions = append(a.instructions, finding.FixStep{
 			Text:       "restart the connector " + d.ConnectorName(connector) + " and its tasks",
 			Interrupts: []string{d.ConnectorName(connector)},
-			Program:    chain(shell.Run(d.aws("restart-connector", connector)), await(d.hasState(connector, stateRunning), mskLimit)),
+			Program:    chain(shell.Run(d.aws("restart-connector", connector)), await(d.hasState(connector, snapshot.Running), mskLimit)),
 			Undo:       finding.UndoNotNeeded,
 		})
 	}
@@ -153,9 +154,9 @@ func (d mskConnect) restart(connectors []string) action {
 func (d mskConnect) resume(connector string) action {
 	return action{instructions: []finding.FixStep{{
 		Text:        "resume the connector " + d.ConnectorName(connector),
-		Program:     chain(shell.Run(d.aws("resume-connector", connector)), await(d.hasState(connector, stateRunning), mskLimit)),
+		Program:     chain(shell.Run(d.aws("resume-connector", connector)), await(d.hasState(connector, snapshot.Running), mskLimit)),
 		Undo:        "pause it again",
-		UndoProgram: chain(shell.Run(d.aws("pause-connector", connector)), await(d.hasState(connector, statePaused), mskLimit)),
+		UndoProgram: chain(shell.Run(d.aws("pause-connector", connector)), await(d.hasState(connector, snapshot.Paused), mskLimit)),
 	}}}
 }
 
@@ -199,8 +200,8 @@ func (d mskConnect) stopped(connectors []string) (conditions []condition) {
 func (d mskConnect) isDeleted(connector string) condition {
 	return condition{
 		Goal:    d.ConnectorName(connector) + " is deleted",
-		Test:    "{ state=$(" + mskFieldCommand(d.Flow, connector, "connectorState") + `) && [ -z "$state" ]; }`,
-		Found:   mskFieldCommand(d.Flow, connector, "connectorState"),
+		Test:    "{ state=$(" + mskFieldCommand(d.Flow, connector, "snapshot.ConnectorState") + `) && [ -z "$state" ]; }`,
+		Found:   mskFieldCommand(d.Flow, connector, "snapshot.ConnectorState"),
 		Failure: d.ConnectorName(connector) + " still exists",
 	}
 }
@@ -254,7 +255,7 @@ func (d mskConnect) readFilter(key string) string {
 }
 
 func (d mskConnect) filterInEffect(key, value string) condition {
-	inEffect := d.hasState(flow.SourceConnectorClass, stateRunning)
+	inEffect := d.hasState(flow.SourceConnectorClass, snapshot.Running)
 	inEffect.Test = allHold(outputIs(d.readFilter(key), value), inEffect.Test)
 	return inEffect
 }

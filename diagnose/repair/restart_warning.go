@@ -38,7 +38,7 @@ func (m *flowModel) hasRestartedCheckpointTasks() bool {
 	}
 	return slices.ContainsFunc(append(m.perConnector(checkpoint), m), func(own *flowModel) bool {
 		if state, isChanged := own.states[checkpoint]; isChanged {
-			return state == stateRunning
+			return state == snapshot.Running
 		}
 		for key := range own.settings {
 			if key.connector == checkpoint || key.connector == flow.WorkerComponent {

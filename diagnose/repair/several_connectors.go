@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // Steps name classes of connectors. If a flow has several of a class, a step is split into one for each connector
@@ -95,7 +96,7 @@ func (s StopTasksStep) split(m *flowModel) Step {
 // split leaves a connector alone that somebody had stopped before the fix, while others ran.
 func (s StartStep) split(m *flowModel) Step {
 	wasInUse := func(own *flow.Flow, class string) bool {
-		return activity.PausedOrStoppedState(own, class) != string(stateStopped)
+		return activity.PausedOrStoppedState(own, class) != snapshot.Stopped
 	}
 	return m.onEach(s, wasInUse, func(class string) Step { return StartStep{class} })
 }

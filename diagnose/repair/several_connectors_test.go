@@ -23,7 +23,7 @@ func flowWithSeveral(stateOfPay string) *flow.Flow {
 			entries = append(entries, snapshot.ConfigEntry{Key: key, Value: value})
 		}
 		configs.Several = append(configs.Several, snapshot.NamedConnector{Class: class, Name: name, Settings: entries})
-		tasks = append(tasks, snapshot.TaskStatus{Connector: class, Name: name, Task: -1, State: state})
+		tasks = append(tasks, snapshot.TaskStatus{Connector: class, Name: name, Task: -1, State: snapshot.ConnectorState(state)})
 		return entries
 	}
 	const source, checkpoint = flow.SourceConnectorClass, flow.CheckpointConnectorClass

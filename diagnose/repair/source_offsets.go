@@ -86,7 +86,7 @@ func (deleteSourceOffsetsStep) apply(*flowModel) {} // the model holds no offset
 func (m *flowModel) checkStopped(connectors []string, what string) *objection {
 	for _, connector := range connectors {
 		for _, own := range m.perConnector(connector) {
-			if own.states[connector] != stateStopped && !m.hasNeverHad(connector) {
+			if own.states[connector] != snapshot.Stopped && !m.hasNeverHad(connector) {
 				text := fmt.Sprintf("This fix is withheld: it would delete %s while %s runs.", what, own.ConnectorName(connector))
 				return &objection{text: text, lacksStop: true}
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 type (
@@ -50,7 +51,7 @@ func (s RestartStep) plan(m *flowModel) action {
 
 func (s RestartStep) apply(m *flowModel) {
 	if running := s.restarted(m); len(running) > 0 {
-		m.setState(running, stateRunning)
+		m.setState(running, snapshot.Running)
 	}
 }
 
@@ -60,7 +61,7 @@ func (s StopStep) planWith(m *flowModel, stop func(connectors []string) action) 
 	running := slices.DeleteFunc(slices.Clone(s), func(connector string) bool {
 		// Only Connect's REST API gives the present state. The other modes report one that may be outdated.
 		isCertain := m.Mode == mm2.ModeConnect || m.states[connector] != ""
-		return isCertain && m.stateOf(connector) == stateStopped
+		return isCertain && m.stateOf(connector) == snapshot.Stopped
 	})
 	if len(running) == 0 {
 		return action{}
@@ -68,7 +69,7 @@ func (s StopStep) planWith(m *flowModel, stop func(connectors []string) action) 
 	return stop(running)
 }
 
-func (s StopStep) apply(m *flowModel) { m.setState(s, stateStopped) }
+func (s StopStep) apply(m *flowModel) { m.setState(s, snapshot.Stopped) }
 
 // taskStopper is a deployment that shows the end of a connector's tasks apart from that of the connector.
 type taskStopper interface {
@@ -85,10 +86,10 @@ func (s StopTasksStep) plan(m *flowModel) action {
 func (s StopTasksStep) apply(m *flowModel) { StopStep(s).apply(m) }
 
 func (s StartStep) plan(m *flowModel) action { return m.deployment.start(s) }
-func (s StartStep) apply(m *flowModel)       { m.setState(s, stateRunning) }
+func (s StartStep) apply(m *flowModel)       { m.setState(s, snapshot.Running) }
 
 func (s ResumeStep) plan(m *flowModel) action { return m.deployment.resume(string(s)) }
-func (s ResumeStep) apply(m *flowModel)       { m.states[string(s)], m.hasStarted = stateRunning, true }
+func (s ResumeStep) apply(m *flowModel)       { m.states[string(s)], m.hasStarted = snapshot.Running, true }
 
 func (s UpgradeStep) plan(m *flowModel) action {
 	return action{instructions: []finding.FixStep{m.deployment.upgrade(mm2.Version(s))}}
@@ -102,7 +103,7 @@ func WrapInStopAndStart(connectors []string, steps ...Step) []Step {
 
 // StartMM2Fix returns the fix for a finding that exists only because MirrorMaker 2 is down.
 func StartMM2Fix(f *flow.Flow) []Fix {
-	_, why := activity.Liveness(f)
+	why := activity.StatusOf(f).Evidence
 	if activity.HaveWorkersLeft(f) { // no REST API would answer a restart
 		const text = "Start MirrorMaker 2's workers again, unless they are already starting."
 		return []Fix{{Text: text, WaitMs: RestartToFirstCommitMs(f), Effects: OnFlow(gate.Start, f)}}

@@ -203,20 +203,20 @@ func (d strimzi) stopUntil(connectors []string, isDone func(connector string) co
 	names := connectorNames(d.Flow, connectors)
 	instruction := finding.FixStep{Text: "stop " + strings.Join(names, " and "), Interrupts: names}
 	isToChange := func(connector string) bool {
-		change := d.stateChange(connector, stateStopped)
-		return change.previous != change.value || d.states[connector] == stateRunning
+		change := d.stateChange(connector, snapshot.Stopped)
+		return change.previous != change.value || d.states[connector] == snapshot.Running
 	}
 	if !slices.ContainsFunc(connectors, isToChange) { // the step stays, because the input may be outdated
 		instruction.Text = "keep " + strings.Join(names, " and ") + " stopped"
 	}
-	return d.setState(connectors, stateStopped, isDone, instruction)
+	return d.setState(connectors, snapshot.Stopped, isDone, instruction)
 }
 
 func (d strimzi) start(connectors []string) action {
 	connectors = d.defined(connectors)
 	if !d.stopsByDeleting() {
 		instruction := finding.FixStep{Text: "start " + strings.Join(connectorNames(d.Flow, connectors), " and ")}
-		return d.setState(connectors, stateRunning, d.isRunning, instruction)
+		return d.setState(connectors, snapshot.Running, d.isRunning, instruction)
 	}
 	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
 		removal := d.removeSection(connector, "")
@@ -241,16 +241,16 @@ func (d strimzi) defined(connectors []string) []string {
 func (d strimzi) resume(connector string) action {
 	instruction := finding.FixStep{Text: "resume the connector " + d.ConnectorName(connector)}
 	if !slices.Contains(d.StrimziResource().Sections, flow.StrimziConnectorField(connector)+".pause") {
-		return d.setState([]string{connector}, stateRunning, d.isRunning, instruction)
+		return d.setState([]string{connector}, snapshot.Running, d.isRunning, instruction)
 	}
 	changes := []fieldChange{{path: d.connectorPointer(connector) + "/pause", value: false, previous: true}}
 	if !d.stopsByDeleting() {
-		changes = append(changes, d.stateChange(connector, stateRunning))
+		changes = append(changes, d.stateChange(connector, snapshot.Running))
 	}
 	return d.edit(instruction, changes, d.isRunning(connector))
 }
 
-func (d strimzi) setState(connectors []string, state connectorState, isDone func(connector string) condition, instruction finding.FixStep) action {
+func (d strimzi) setState(connectors []string, state snapshot.ConnectorState, isDone func(connector string) condition, instruction finding.FixStep) action {
 	if len(connectors) == 0 {
 		return action{}
 	}
@@ -264,14 +264,14 @@ func (d strimzi) setState(connectors []string, state connectorState, isDone func
 	// Connect stops tasks after it has answered the operator, so they may still write when the resource is reconciled.
 	undo := &a.instructions[0].UndoProgram
 	for _, connector := range connectors {
-		if d.states[connector] == stateStopped {
+		if d.states[connector] == snapshot.Stopped {
 			*undo = chain(*undo, await(d.isStopped(connector), operatorLimit))
 		}
 	}
 	return a
 }
 
-func (d strimzi) stateChange(connector string, state connectorState) fieldChange {
+func (d strimzi) stateChange(connector string, state snapshot.ConnectorState) fieldChange {
 	change := fieldChange{path: d.connectorPointer(connector) + "/state", value: strings.ToLower(string(state))}
 	if entry, known := d.storedSetting(connector, "state").Get(); known == snapshot.Known && !entry.Default {
 		change.previous = entry.Value
@@ -280,9 +280,9 @@ func (d strimzi) stateChange(connector string, state connectorState) fieldChange
 }
 
 // hasState holds once the resource's status shows the state. A stopped connector must also have no tasks left.
-func (d strimzi) hasState(connector string, state connectorState) condition {
+func (d strimzi) hasState(connector string, state snapshot.ConnectorState) condition {
 	path := d.statusPath(connector, "connector.state")
-	if state == stateStopped {
+	if state == snapshot.Stopped {
 		path += d.statusPath(connector, "tasks[*].state")
 	}
 	return condition{
@@ -296,8 +296,12 @@ func (d strimzi) hasState(connector string, state connectorState) condition {
 	}
 }
 
-func (d strimzi) isRunning(connector string) condition { return d.hasState(connector, stateRunning) }
-func (d strimzi) isStopped(connector string) condition { return d.hasState(connector, stateStopped) }
+func (d strimzi) isRunning(connector string) condition {
+	return d.hasState(connector, snapshot.Running)
+}
+func (d strimzi) isStopped(connector string) condition {
+	return d.hasState(connector, snapshot.Stopped)
+}
 
 // hasStoppedTasks holds once Connect has stored the stop, and the connector has no task. The operator lists a connector in the
 // status of a generation only after Connect has accepted its request. It sends none for one that is UNASSIGNED or RESTARTING.

@@ -390,7 +390,7 @@ func taskStatus(class string, task int, s restState) snapshot.TaskStatus {
 	return snapshot.TaskStatus{
 		Connector: class,
 		Task:      task,
-		State:     s.State,
+		State:     snapshot.ConnectorState(s.State),
 		Worker:    s.WorkerID,
 		Version:   s.Version,
 		Trace:     shortTrace(s.Trace),

@@ -281,7 +281,7 @@ func lastTaskStart(f *snapshot.Flow, connector string) int64 {
 	ts, _ := f.Tasks.Get()
 	var at int64
 	for _, t := range ts {
-		if t.Connector == connector && t.Task >= 0 && t.State == "RUNNING" {
+		if t.Connector == connector && t.Task >= 0 && t.State == snapshot.Running {
 			at = max(at, t.Time)
 		}
 	}

@@ -249,9 +249,9 @@ func (c *collector) readStatus(ctx context.Context, f *snapshot.Flow) {
 		if err := json.Unmarshal(r.Value, &s); err != nil {
 			return err
 		}
-		t.State, t.Worker, t.Version, t.Time = s.State, s.WorkerID, s.Version, r.Timestamp
+		t.State, t.Worker, t.Version, t.Time = snapshot.ConnectorState(s.State), s.WorkerID, s.Version, r.Timestamp
 		t.Trace = shortTrace(s.Trace)
-		if t.Connector == "MirrorCheckpointConnector" && t.Task == 0 && s.State == "RUNNING" {
+		if t.Connector == "MirrorCheckpointConnector" && t.Task == 0 && t.State == snapshot.Running {
 			stored.starts = append(stored.starts, r.Timestamp)
 		}
 		stored.rows[string(r.Key)] = t

@@ -11,7 +11,7 @@ import (
 func (f *Flow) LastTaskStartTime(connector string) (int64, bool) {
 	var at int64
 	for _, t := range f.Tasks.ValueOr(nil) {
-		if t.Connector == connector && t.Task >= 0 && t.State == "RUNNING" {
+		if t.Connector == connector && t.Task >= 0 && t.State == snapshot.Running {
 			at = max(at, t.Time)
 		}
 	}
@@ -22,7 +22,7 @@ func (f *Flow) LastTaskStartTime(connector string) (int64, bool) {
 func (f *Flow) ConnectorStartTime(connector string) (int64, bool) {
 	ts, _ := f.Tasks.Get()
 	for _, t := range ts {
-		if t.Connector == connector && t.Task < 0 && t.State == "RUNNING" {
+		if t.Connector == connector && t.Task < 0 && t.State == snapshot.Running {
 			return t.Time, t.Time > 0
 		}
 	}
@@ -61,7 +61,7 @@ func (f *Flow) TaskStateEvidence(connector string) finding.NamedValues {
 		if t.Name != "" {
 			name += " (" + t.Name + ")"
 		}
-		state := t.State
+		state := string(t.State)
 		if t.Time > 0 {
 			state += ", " + finding.FormatAge(f.Model.SnapshotEndMs-t.Time) + " ago"
 		}

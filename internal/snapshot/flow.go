@@ -222,14 +222,14 @@ type DifferingSetting struct {
 
 // TaskStatus is one entry of mm2-status. Task is -1 for the connector itself.
 type TaskStatus struct {
-	Connector string `json:"connector"`      // short class: MirrorSourceConnector, MirrorCheckpointConnector, MirrorHeartbeatConnector
-	Name      string `json:"name,omitempty"` // set if the flow has several connectors of this class
-	Task      int    `json:"task"`
-	State     string `json:"state"` // RUNNING, PAUSED, FAILED, UNASSIGNED, STOPPED, RESTARTING, DESTROYED
-	Worker    string `json:"worker,omitempty"`
-	Trace     string `json:"trace,omitempty"` // message and root cause of the stack trace
-	Version   string `json:"version,omitempty"`
-	Time      int64  `json:"time"` // timestamp (ms) of the status record
+	Connector string         `json:"connector"`      // short class: MirrorSourceConnector, MirrorCheckpointConnector, MirrorHeartbeatConnector
+	Name      string         `json:"name,omitempty"` // set if the flow has several connectors of this class
+	Task      int            `json:"task"`
+	State     ConnectorState `json:"state"`
+	Worker    string         `json:"worker,omitempty"`
+	Trace     string         `json:"trace,omitempty"` // message and root cause of the stack trace
+	Version   string         `json:"version,omitempty"`
+	Time      int64          `json:"time"` // timestamp (ms) of the status record
 }
 
 // AssignedGroups lists the consumer groups that the checkpoint connector has assigned to its tasks.

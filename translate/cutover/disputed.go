@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -117,7 +118,7 @@ func (r *route) evidenceOn(e history.Entry, flows history.FlowsBySource) snapsho
 // still runs as before their failover.
 func mayHaveStayed(move snapshot.UnconfirmedMove, flows history.FlowsBySource) bool {
 	f := flows[move.From]
-	if f == nil || history.IsHalted(f) {
+	if f == nil || activity.StatusOf(f).IsHalted() {
 		return false
 	}
 	return slices.ContainsFunc(move.Undated, func(group string) bool { return residence.MayHaveStayed(f, group) })

@@ -143,7 +143,7 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 // Connect worker keeps its connectors in its config topic, and starts them by itself. It returns nil if f is nil, does
 // not run on Connect, or is seen to be stopped.
 func resumingFlowNotes(f *flow.Flow) []string {
-	if f == nil || !f.RunsOnConnect() || history.IsHalted(f) {
+	if f == nil || !f.RunsOnConnect() || activity.StatusOf(f).IsHalted() {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s is not seen to be stopped. It resumes by itself when %q and its worker are back, "+
@@ -162,7 +162,7 @@ func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
 	lost := r.history.Written[n-1].From.Alias
 	f := r.pair.flows[lost]
 	if f != nil && f.RunsOnConnect() && seen[lost].isRead() {
-		if state, _ := activity.Liveness(f); state == activity.LivenessRunning && !history.IsHalted(f) {
+		if state := activity.StatusOf(f).Process; state == activity.LivenessRunning && !activity.StatusOf(f).IsHalted() {
 			return []string{fmt.Sprintf("%s runs again after the failover. It appends old records after new ones on %q, "+
 				"and groups that had consumed them get them twice.", f.Name(), f.Target)}
 		}

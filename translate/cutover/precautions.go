@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -22,7 +23,7 @@ func (r *runner) notePrecautions(p *plan.Plan) *Precautions {
 	}
 	precautions := &Precautions{}
 	isUnread := r.pair.flows == nil // a continued move skips the check
-	if f := r.forwardFlow(); isUnread || f != nil && !history.IsHalted(f) {
+	if f := r.forwardFlow(); isUnread || f != nil && !activity.StatusOf(f).IsHalted() {
 		precautions.FlowToStop = r.direction().String()
 		precautions.StopTask = r.stopTask(f)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -234,7 +235,7 @@ func fateOfLostRecords(step history.Step, forward *flow.Flow) (_ LostRecords, co
 	}
 	compacted = filter(step.Topics, func(topic string) bool { return forward.Src.IsCompacted(topic) == tristate.Yes })
 	switch {
-	case forward.RunsOnConnect() && history.IsHalted(forward):
+	case forward.RunsOnConnect() && activity.StatusOf(forward).IsHalted():
 		return LostRecordsStay, nil
 	case history.RenamesTopics(step.Arrival.Topics):
 		return LostRecordsArrive, compacted
@@ -250,7 +251,7 @@ func readLateAfterFailback(left *snapshot.LeftBehind, flows history.FlowsBySourc
 		return nil
 	}
 	forward := flows[left.From]
-	if !history.IsHalted(forward) || forward.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault {
+	if !activity.StatusOf(forward).IsHalted() || forward.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault {
 		return nil
 	}
 	return compactedAmong(left, flows)

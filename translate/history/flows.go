@@ -2,7 +2,6 @@ package history
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -23,12 +22,4 @@ func MayHaveCheckpointConnector(f *flow.Flow) bool {
 		return len(running.Checkpoint) > 0
 	}
 	return !f.HasOnlySourceConnector()
-}
-
-// IsHalted reports whether somebody has stopped a flow. One that has failed is not halted: it may come back any time.
-func IsHalted(f *flow.Flow) bool {
-	state, _ := activity.Liveness(f)
-	isConnectorStopped := activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != ""
-	isProcessStopped := !f.RunsOnConnect() && state == activity.LivenessDown
-	return isConnectorStopped || isProcessStopped
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -126,7 +127,7 @@ replication.policy.class = %[1]s
 		f := collect.FlowFromConfig(configured, "mm2.properties")
 		f.Mode, f.RunningConfig, f.Tasks = mm2.ModeConnect, f.FileConfig, snap.Flows[0].Tasks
 		for i := range f.Tasks.OrZero() {
-			f.Tasks.OrZero()[i].State = state
+			f.Tasks.OrZero()[i].State = snapshot.ConnectorState(state)
 		}
 		snap.Flows[0] = f
 		s.pair.Flows[f.Source] = flow.NewModel(snap).Flows[0]

@@ -1,6 +1,10 @@
 package history
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+)
 
 // closingTasks returns the optional tasks that conclude a migration, in which groups have left one cluster (the source)
 // for the other: export the records that a failover left unreplicated, switch off the source or remove the flow of a
@@ -31,7 +35,7 @@ func (m migration) maySwitchOffSource() bool { return !m.isReturn() && m.isSourc
 // mayRemoveFlow reports whether a flow that was set up for a failback still runs, although all groups have returned and
 // need nothing more from its source.
 func (m migration) mayRemoveFlow() bool {
-	isRunning := m.forward != nil && !IsHalted(m.forward)
+	isRunning := m.forward != nil && !activity.StatusOf(m.forward).IsHalted()
 	haveAllReturned := m.isReturn() && len(m.staying) == 0
 	return isRunning && haveAllReturned && m.isSourceDispensable()
 }

@@ -35,7 +35,7 @@ func (m migration) protectingTasks() []Task {
 	}
 
 	if m.mustStopFlow() {
-		if IsHalted(m.forward) {
+		if activity.StatusOf(m.forward).IsHalted() {
 			return nil
 		}
 		return []Task{m.forwardTask(TaskStopFlow)}
@@ -91,7 +91,7 @@ func (m migration) exclusionTask(groups []string) Task {
 // so for 90 s and was replaced 30 s ago, the result is TaskAwaitOldTask with 60 s. If the time of the replacement is
 // unknown, the result is the optional TaskMindOldTask with the full 90 s.
 func (m migration) oldTaskWarning() []Task {
-	if IsHalted(m.forward) {
+	if activity.StatusOf(m.forward).IsHalted() {
 		return nil
 	}
 
@@ -113,7 +113,7 @@ func (m migration) oldTaskWarning() []Task {
 // are produced on the source. It returns nil while a protecting task remains, because the resumed flow could overwrite
 // the groups' offsets.
 func (m migration) supplyTasks() []Task {
-	isCutOff := m.forward != nil && m.needsForwardFlow() && IsHalted(m.forward)
+	isCutOff := m.forward != nil && m.needsForwardFlow() && activity.StatusOf(m.forward).IsHalted()
 	if !isCutOff || len(m.protectingTasks()) > 0 {
 		return nil
 	}
@@ -126,7 +126,7 @@ func (m migration) supplyTasks() []Task {
 // standbyTasks returns the tasks that make the source a standby to which the groups can return: resume the back flow,
 // include the groups in it, and replicate the topics that it does not cover yet.
 func (m migration) standbyTasks() (tasks []Task) {
-	if m.hasStandbyFlow() && IsHalted(m.back) {
+	if m.hasStandbyFlow() && activity.StatusOf(m.back).IsHalted() {
 		tasks = append(tasks, m.backTask(TaskResumeFlow))
 	}
 	tasks = append(tasks, m.inclusionTasks()...)

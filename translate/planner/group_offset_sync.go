@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -90,8 +91,8 @@ func (d *Draft) syncModeFor(g *groupDraft) syncMode {
 // allowForStoppedSync corrects a forecast, which assumes a running checkpoint connector, for one that is stopped or
 // cannot sync the group. A harmful forecast normally remains, because the connector may be restarted.
 func (d *Draft) allowForStoppedSync(g *groupDraft, forecast plan.OverwriteForecast) plan.OverwriteForecast {
-	isRunning, isKnown, evidence := activity.CheckpointConnectorRunning(d.groupSyncFlow)
-	isStopped := isKnown && !isRunning
+	runs, evidence := activity.StatusOf(d.groupSyncFlow).RunsCheckpoints()
+	isStopped := runs == tristate.No
 	onlyAdvances := forecast.Status == plan.StatusRaised
 	// A move (the plan of a cutover) ends with the group's exclusion from the group filter, so it does not matter what
 	// a restarted connector would do.
@@ -104,7 +105,7 @@ func (d *Draft) allowForStoppedSync(g *groupDraft, forecast plan.OverwriteForeca
 		forecast.Reason = describeHarmlessRestart(evidence)
 	case isStopped:
 		forecast.Reason += "; " + describeHarmfulRestart(evidence)
-	case !isKnown:
+	case runs == tristate.Unknown:
 		forecast.Reason += "; " + evidence
 	}
 	return forecast
@@ -114,7 +115,7 @@ func (d *Draft) allowForStoppedSync(g *groupDraft, forecast plan.OverwriteForeca
 // appears to be down and the source is lost.
 func (d *Draft) cannotSync(g *groupDraft) bool {
 	filter := d.groupSyncFlow.ExplainGroupFilter(g.group.Group)
-	liveness, _ := activity.Liveness(d.groupSyncFlow)
+	liveness := activity.StatusOf(d.groupSyncFlow).Process
 	cannotRestart := d.sel.SourceLost && liveness >= activity.LivenessSuspect // it does not start without its source
 	isExcluded := filter.Known && !filter.Passes
 	return isExcluded || cannotRestart

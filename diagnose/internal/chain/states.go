@@ -45,7 +45,7 @@ func setStates(c *finding.Chain, row flow.GroupPartition, faults Faults) {
 	isExcluded := !row.PassesCheckpointFilters().ValueOr(true)
 	hasNoWriter := f.IsGroupOffsetSyncOn() == tristate.No && !offsetbounds.KeepsUp(row)
 	isUnsynced := isExcluded || hasNoWriter || row.ActiveOnTarget() || residence.HasMoved(row)
-	mayBeStopped := activity.SignOfStop(f) != "" || activity.IsSilent(f) && !f.Model.IsFromPaste()
+	mayBeStopped := activity.StatusOf(f).SignOfStop() != "" || activity.IsSilent(f) && !f.Model.IsFromPaste()
 	isHeldUp := false
 	for _, link := range []renewedLink{
 		{&c.OffsetSync, []finding.Stage{finding.StageReplication, finding.StageOffsetSyncs}, f.SourceTopicFilterDecision(row.Topic).IsExcluded()},

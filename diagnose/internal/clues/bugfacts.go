@@ -117,8 +117,8 @@ func worstTask(f *flow.Flow, connector string) (state, trace bugs.Fact[string]) 
 		if t.Connector != connector || t.Task < 0 {
 			continue
 		}
-		if s, ok := state.Get(); !ok || s == "RUNNING" || t.State == "FAILED" {
-			state, trace = bugs.Known(t.State), bugs.Known(t.Trace)
+		if s, ok := state.Get(); !ok || s == "RUNNING" || t.State == snapshot.Failed {
+			state, trace = bugs.Known(string(t.State)), bugs.Known(t.Trace)
 		}
 	}
 	return state, trace

@@ -15,7 +15,7 @@ import (
 func SourceTaskErrors(f *flow.Flow) []snapshot.LogError {
 	var out []snapshot.LogError
 	for _, t := range f.Tasks.ValueOr(nil) {
-		if t.Connector == flow.SourceConnectorClass && t.State == "FAILED" {
+		if t.Connector == flow.SourceConnectorClass && t.State == snapshot.Failed {
 			out = append(out, snapshot.LogError{Text: t.Trace, Task: t.Connector, Count: 1, Stops: mm2.StoppedTask})
 		}
 	}

@@ -98,7 +98,7 @@ func WasEndedBy(f *flow.Flow, x snapshot.LogError) bool {
 	}
 	const shutdownMs = 2 * 60_000 // each herder may take a minute to stop
 	line := snapshot.LogMessage{LastSeen: x.LastSeen, LogEndTime: x.LogEndTime}
-	isFromREST := func(t snapshot.TaskStatus) bool { return t.Time == 0 && t.State == "RUNNING" }
+	isFromREST := func(t snapshot.TaskStatus) bool { return t.Time == 0 && t.State == snapshot.Running }
 	if logEndTime(f, line)-x.LastSeen > shutdownMs || slices.ContainsFunc(f.Tasks.OrZero(), isFromREST) {
 		return false
 	}
@@ -144,7 +144,7 @@ func recoveredSince(f *flow.Flow, s snapshot.LogMessage) bool {
 		}
 	}
 	// A worker that has exited leaves RUNNING or UNASSIGNED in its status topic, and no FAILED.
-	state, _ := activity.Liveness(f)
+	state := activity.StatusOf(f).Process
 	hasNoFailure := f.Tasks.Known() && activity.ConnectorDownReason(f, connector) == "" && state < activity.LivenessSuspect
 	runsNow := s.Kind == mm2.LineTaskFailed && !f.Model.IsFromPaste() && hasNoFailure
 	return max(start, written) > lastSeenInUTC(f, s)+flow.DeadlineMarginMs || runsNow && f.Model.SnapshotEndMs-s.LastSeen > f.GroupSyncDeadlineMs()

@@ -131,7 +131,7 @@ func (t *tracer) ofFlow(id steps.ID) tristate.Value {
 		return exists(t.Dst.LookupTopic(t.CheckpointsTopic))
 	case steps.StartTasks:
 		isRunning := func(s snapshot.TaskStatus) bool {
-			return s.Connector == flow.SourceConnectorClass && s.Task >= 0 && s.State == "RUNNING"
+			return s.Connector == flow.SourceConnectorClass && s.Task >= 0 && s.State == snapshot.Running
 		}
 		if tasks.Unknown() && syncs.OrZero().Records > 0 {
 			return tristate.Yes

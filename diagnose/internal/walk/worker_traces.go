@@ -39,7 +39,7 @@ func clusterOf(f *flow.Flow, w snapshot.Worker) *flow.Cluster {
 
 // workerRuns says whether a worker has come as far as running connectors, and has not stopped since.
 func workerRuns(f *flow.Flow) tristate.Value {
-	liveness, _ := activity.Liveness(f)
+	liveness := activity.StatusOf(f).Process
 	tasks, hasWritten := f.Tasks, f.Syncs.OrZero().Records > 0
 	switch {
 	case liveness >= activity.LivenessSuspect, slices.ContainsFunc(f.Log.OrZero().Errors, func(x snapshot.LogError) bool { return clues.WasEndedBy(f, x) }):

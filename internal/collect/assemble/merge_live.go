@@ -23,7 +23,7 @@ func MergeIntoLive(read, pasted *snapshot.Snapshot) (added, differ []string) {
 		}
 		// Use pasted states only if they show a problem: a pasted RUNNING does not prove that the connector is still running.
 		if slices.ContainsFunc(p.Tasks.ValueOr(nil), func(t snapshot.TaskStatus) bool {
-			return t.State == "FAILED" || t.State == "PAUSED" || t.State == "STOPPED"
+			return t.State == snapshot.Failed || t.State == snapshot.Paused || t.State == snapshot.Stopped
 		}) {
 			added = append(added, fillUnknown(&f.Tasks, p.Tasks, "the connector states")...)
 		}

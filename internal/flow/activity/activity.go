@@ -14,7 +14,7 @@ import (
 // two snapshots. Pass true for records if source records are waiting to be replicated. The test is then stricter: if no
 // new heartbeat arrived between the snapshots, a target partition must have grown.
 func IsMM2Active(f *flow.Flow, records bool) tristate.Value {
-	if IsReplicationDown(f) {
+	if StatusOf(f).IsReplicationDown() {
 		return tristate.No
 	}
 	if elapsed, interval, ok := HeartbeatAgeAndIntervalMs(f); ok {
@@ -35,7 +35,7 @@ func IsMM2Active(f *flow.Flow, records bool) tristate.Value {
 	if f.InPreviousSnapshot() != nil && records {
 		return tristate.Of(targetGrew(f))
 	}
-	p, _ := Liveness(f)
+	p := StatusOf(f).Process
 	newest, ok := LastActivity(f)
 	if records && !IsRunningOnConnect(f) && f.Model.SnapshotStartMs-newest.At > 1000+heartbeatJitterMs {
 		return tristate.Unknown
@@ -52,7 +52,7 @@ func IsMM2Active(f *flow.Flow, records bool) tristate.Value {
 
 // LivenessRecheckDelayMs returns the wait before a second snapshot can show whether MirrorMaker 2 runs; ok is false if it is down.
 func LivenessRecheckDelayMs(f *flow.Flow) (ms int64, ok bool) {
-	if IsReplicationDown(f) {
+	if StatusOf(f).IsReplicationDown() {
 		return 0, false
 	}
 	_, interval, beats := HeartbeatAgeAndIntervalMs(f)
@@ -104,6 +104,6 @@ func anyTargetPartitionGrew(f *flow.Flow) bool {
 
 // IsRunningOnConnect reports whether the flow runs on Kafka Connect, and is seen to be alive there.
 func IsRunningOnConnect(f *flow.Flow) bool {
-	state, _ := Liveness(f)
+	state := StatusOf(f).Process
 	return f.RunsOnConnect() && state == LivenessRunning
 }

@@ -5,35 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
-
-// IsReplicationDown reports whether the source connector has failed or was stopped, or MirrorMaker 2 appears to be down.
-func IsReplicationDown(f *flow.Flow) bool {
-	state, _ := Liveness(f)
-	return state >= LivenessSuspect || SourceConnectorDownReason(f) != ""
-}
-
-// IsCertainlyStopped is IsReplicationDown without a MirrorMaker 2 that may only be restarting.
-func IsCertainlyStopped(f *flow.Flow) bool {
-	state, _ := Liveness(f)
-	return state == LivenessDown || SourceConnectorDownReason(f) != "" || IsStoredAsDisabled(f) && !IsBeingEnabled(f)
-}
-
-// MayBeStopped reports whether anything suggests that the flow does not replicate.
-func MayBeStopped(f *flow.Flow) bool {
-	return IsCertainlyStopped(f) || IsReplicationDown(f) || SignOfStop(f) != ""
-}
-
-// AreCheckpointsAtRest reports whether the checkpoint connector is paused or stopped, or stands still with its whole process.
-func AreCheckpointsAtRest(f *flow.Flow) bool {
-	state, _ := Liveness(f)
-	return PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" || state >= LivenessSuspect || IsStoredAsDisabled(f)
-}
 
 func SourceConnectorDownReason(f *flow.Flow) string {
 	return ConnectorDownReason(f, flow.SourceConnectorClass)
@@ -47,13 +23,13 @@ func ConnectorDownReason(f *flow.Flow, name string) string {
 
 // PausedOrStoppedState returns "STOPPED" if all connectors of a class are stopped, "PAUSED" if the others are paused, and
 // otherwise "".
-func PausedOrStoppedState(f *flow.Flow, class string) (state string) {
+func PausedOrStoppedState(f *flow.Flow, class string) (state snapshot.ConnectorState) {
 	for _, own := range f.PerConnector(class) {
 		atRest, _ := connectorDown(own, class)
 		if atRest == "" {
 			return ""
 		}
-		if state != "PAUSED" {
+		if state != snapshot.Paused {
 			state = atRest
 		}
 	}
@@ -62,12 +38,12 @@ func PausedOrStoppedState(f *flow.Flow, class string) (state string) {
 
 // connectorDown returns why a connector is not running, and its state if it is PAUSED or STOPPED. If the task states are unknown, it uses
 // the state requested in the Strimzi resource.
-func connectorDown(f *flow.Flow, name string) (atRest, why string) {
+func connectorDown(f *flow.Flow, name string) (atRest snapshot.ConnectorState, why string) {
 	ts, st := f.Tasks.Get()
 	e, asked := strimziPauses(f, name)
 	if st != snapshot.Known {
 		if asked && !wroteRecently(f, name) {
-			state := strings.ToUpper(e.Value)
+			state := snapshot.ConnectorState(strings.ToUpper(e.Value))
 			return state, fmt.Sprintf("the resource sets the connector to %s (%s)", state, flow.ConfigOrigin(e))
 		}
 		return "", ""
@@ -78,17 +54,17 @@ func connectorDown(f *flow.Flow, name string) (atRest, why string) {
 		}
 		connector := strings.TrimSpace("the connector " + t.Name)
 		switch t.State {
-		case "FAILED":
+		case snapshot.Failed:
 			return "", describeFailure(t)
-		case "PAUSED", "STOPPED":
+		case snapshot.Paused, snapshot.Stopped:
 			if asked {
 				return t.State, fmt.Sprintf("the connector is %s, as set in the resource (%s)", t.State, flow.ConfigOrigin(e))
 			}
-			return t.State, connector + " is " + t.State
+			return t.State, connector + " is " + string(t.State)
 		}
 	}
 	if asked && e.Value == "stopped" && isListedWithoutTasks(ts, name) { // without its source, it stays RUNNING until its clients give up
-		return "STOPPED", fmt.Sprintf("the resource stops the connector (%s), and it has no task", flow.ConfigOrigin(e))
+		return snapshot.Stopped, fmt.Sprintf("the resource stops the connector (%s), and it has no task", flow.ConfigOrigin(e))
 	}
 	return "", ""
 }
@@ -102,7 +78,7 @@ func isListedWithoutTasks(statuses []snapshot.TaskStatus, class string) bool {
 // FailureOf describes the first failed connector or task of a class, or returns "".
 func FailureOf(f *flow.Flow, class string) string {
 	for _, t := range f.Tasks.OrZero() {
-		if t.Connector == class && t.State == "FAILED" {
+		if t.Connector == class && t.State == snapshot.Failed {
 			return describeFailure(t)
 		}
 	}
@@ -156,32 +132,4 @@ func DownConnector(f *flow.Flow, class string) *flow.Flow {
 		}
 	}
 	return f
-}
-
-// CheckpointConnectorRunning reports whether a checkpoint connector is running, judging by task states, heartbeats and progress of the source offsets.
-func CheckpointConnectorRunning(f *flow.Flow) (yes, known bool, why string) {
-	mayRun := func(own *flow.Flow) bool { return ConnectorDownReason(own, flow.CheckpointConnectorClass) == "" }
-	if down := ConnectorDownReason(f, flow.CheckpointConnectorClass); !slices.ContainsFunc(f.PerConnector(flow.CheckpointConnectorClass), mayRun) {
-		return false, true, down
-	}
-	if beat, st := f.LastHeartbeat.Get(); st == snapshot.Known && beat > 0 {
-		if old := f.Model.SnapshotStartMs - beat; old < downAfterMs {
-			return true, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(max(0, old)))
-		} else if on, _, ok := f.BoolSetting(flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); ok && on && !f.RunsOnConnect() {
-			return false, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(old))
-		}
-	}
-	if e := f.InPreviousSnapshot(); e != nil {
-		if a, st := f.ConnectorOffsets.Get(); st == snapshot.Known {
-			if b, st := e.ConnectorOffsets.Get(); st == snapshot.Known && fmt.Sprint(a) != fmt.Sprint(b) {
-				return true, true, "its connector offsets are advancing"
-			}
-		}
-	}
-	for _, t := range f.Tasks.ValueOr(nil) {
-		if t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING" {
-			return true, true, fmt.Sprintf("its checkpoint task %d reports RUNNING", t.Task)
-		}
-	}
-	return false, false, "it is unknown whether MirrorMaker 2 is running: " + f.Tasks.Reason().String()
 }

@@ -15,7 +15,7 @@ func TestConnectorThatTheResourceStopsIsStoppedOnceItHasNoTask(t *testing.T) {
 	for _, c := range []struct {
 		asked    string
 		statuses []snapshot.TaskStatus
-		want     string
+		want     snapshot.ConnectorState
 	}{
 		{"stopped", []snapshot.TaskStatus{connector}, "STOPPED"},
 		{"stopped", []snapshot.TaskStatus{connector, task}, ""},

@@ -9,13 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// liveness says whether MirrorMaker 2 is running. A killed process leaves RUNNING in its status topic, so only recent
+// Liveness says whether a MirrorMaker 2 process runs the flow. A killed process leaves RUNNING in its status topic, so only recent
 // writes prove that it is running.
-
-type liveness int
+type Liveness int
 
 const (
-	LivenessUnknown liveness = iota // no evidence either way
+	LivenessUnknown Liveness = iota // no evidence either way
 	LivenessRunning
 	LivenessSuspect // heartbeats are overdue, but MirrorMaker 2 may only be restarting
 	LivenessDown    // MirrorMaker 2 has written nothing for longer than a restart takes
@@ -32,26 +31,7 @@ const (
 // scheduled.rebalance.max.delay.ms, 5 minutes by default (KIP-415).
 const orphanedAfterMs = 6 * 60_000
 
-type livenessEvidence struct {
-	state liveness
-	why   string
-	down  *snapshot.UnknownReason
-}
-
-var livenessCache flow.Cache[*livenessEvidence]
-
-// Liveness reports whether MirrorMaker 2 is running the flow and, if it is not, describes the evidence.
-func Liveness(f *flow.Flow) (p liveness, why string) {
-	found := livenessCache.PerFlow(f, findLiveness)
-	return found.state, found.why
-}
-
-func findLiveness(f *flow.Flow) *livenessEvidence {
-	state, why := detectLiveness(f)
-	return &livenessEvidence{state: state, why: why}
-}
-
-func detectLiveness(f *flow.Flow) (p liveness, why string) {
+func detectLiveness(f *flow.Flow) (p Liveness, why string) {
 	if p, why = unassignedLiveness(f); p != LivenessUnknown {
 		return p, why
 	}
@@ -70,7 +50,7 @@ func detectLiveness(f *flow.Flow) (p liveness, why string) {
 	}
 	// A task state without a timestamp comes from the Connect REST API and is current, so RUNNING can be trusted.
 	for _, t := range f.Tasks.ValueOr(nil) {
-		if f.RunsOnConnect() && t.Time == 0 && t.Connector == flow.SourceConnectorClass && t.Task >= 0 && t.State == "RUNNING" {
+		if f.RunsOnConnect() && t.Time == 0 && t.Connector == flow.SourceConnectorClass && t.Task >= 0 && t.State == snapshot.Running {
 			return LivenessRunning, ""
 		}
 	}
@@ -107,7 +87,7 @@ func HeartbeatAgeAndIntervalMs(f *flow.Flow) (elapsed, interval int64, ok bool) 
 // LastStartTime returns when any connector or task last entered RUNNING, in Unix ms, or 0 if unknown.
 func LastStartTime(f *flow.Flow) (at int64) {
 	for _, t := range f.Tasks.ValueOr(nil) {
-		if t.State == "RUNNING" {
+		if t.State == snapshot.Running {
 			at = max(at, t.Time)
 		}
 	}
@@ -121,7 +101,7 @@ const maxAutoWaitMs = 15_000
 // clock, so only a wait in which one is due tells stopped heartbeats from a clock that is ahead.
 func RechecksForLateHeartbeats(model *flow.Model) []flow.RecheckRequest {
 	for _, f := range model.Flows {
-		state, _ := Liveness(f)
+		state := StatusOf(f).Process
 		_, interval, ok := HeartbeatAgeAndIntervalMs(f)
 		canAwaitOne := interval+heartbeatJitterMs <= maxAutoWaitMs
 		if state >= LivenessSuspect && ok && canAwaitOne && !hasAwaitedHeartbeat(f, interval) {
@@ -153,14 +133,14 @@ const missedHeartbeatLimit = 4
 
 // unassignedLiveness checks whether the source connector and all its tasks are UNASSIGNED. A worker sets that state on clean shutdown; in a
 // rebalance, another worker replaces it with RUNNING within seconds.
-func unassignedLiveness(f *flow.Flow) (liveness, string) {
+func unassignedLiveness(f *flow.Flow) (Liveness, string) {
 	var since int64
 	n := 0
 	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.Connector != flow.SourceConnectorClass {
 			continue
 		}
-		if t.State != "UNASSIGNED" {
+		if t.State != snapshot.Unassigned {
 			return LivenessUnknown, ""
 		}
 		n, since = n+1, max(since, t.Time)
@@ -182,10 +162,15 @@ func unassignedLiveness(f *flow.Flow) (liveness, string) {
 
 // MM2DownReason returns the reason that a check gives for an unknown result while MirrorMaker 2 appears to be down, and otherwise nil.
 func MM2DownReason(f *flow.Flow) *snapshot.UnknownReason {
-	found := livenessCache.PerFlow(f, findLiveness)
-	p, why := found.state, found.why
-	if p < LivenessSuspect || found.down != nil {
-		return found.down
+	return downReasonCache.PerFlow(f, findDownReason)
+}
+
+var downReasonCache flow.Cache[*snapshot.UnknownReason]
+
+func findDownReason(f *flow.Flow) *snapshot.UnknownReason {
+	p, why := StatusOf(f).Process, StatusOf(f).Evidence
+	if p < LivenessSuspect {
+		return nil
 	}
 	if p == LivenessSuspect {
 		why += ": it is restarting, or it is down (MM2D-112); check again in a minute"
@@ -195,13 +180,12 @@ func MM2DownReason(f *flow.Flow) *snapshot.UnknownReason {
 	if n, parts := TotalLag(f); n > 0 {
 		why += fmt.Sprintf(". According to its offset syncs, replication lag is %s in %s", finding.CountWithNoun(int(n), "source offset"), finding.CountWithNoun(parts, "partition"))
 	}
-	found.down = &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Cluster: f.Target, Why: why}
-	return found.down
+	return &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Cluster: f.Target, Why: why}
 }
 
 // MM2DownMessageSuffix returns the sentence ending ", once it is running: REASON" if MirrorMaker 2 appears to be down, or else "".
 func MM2DownMessageSuffix(f *flow.Flow) string {
-	if p, why := Liveness(f); p >= LivenessSuspect {
+	if p, why := StatusOf(f).Process, StatusOf(f).Evidence; p >= LivenessSuspect {
 		return ", once it is running: " + why
 	}
 	return ""
@@ -222,7 +206,7 @@ func LastActivity(f *flow.Flow) (newest activity, ok bool) {
 		LastCheckpoint(f),
 	}
 	for _, t := range f.Tasks.ValueOr(nil) {
-		if t.State == "RUNNING" {
+		if t.State == snapshot.Running {
 			signs = append(signs, activity{"start of a connector", f.Model.WriteTime(t.Time)})
 		}
 	}

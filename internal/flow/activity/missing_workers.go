@@ -15,7 +15,7 @@ import (
 
 // abandonedGroupLiveness is for a flow that has not written lately. The group of a Connect cluster is empty from the end
 // of its last worker until the broker removes it, up to ten minutes later.
-func abandonedGroupLiveness(f *flow.Flow) (liveness, string) {
+func abandonedGroupLiveness(f *flow.Flow) (Liveness, string) {
 	if !HaveWorkersLeft(f) {
 		return LivenessUnknown, ""
 	}
@@ -34,7 +34,7 @@ func hasNoWorker(c *flow.Cluster) bool {
 
 // IsSilent reports whether nothing shows that MirrorMaker 2 runs, and it has not written for longer than a busy flow pauses.
 func IsSilent(f *flow.Flow) bool {
-	state, _ := Liveness(f)
+	state := StatusOf(f).Process
 	last, hasWritten := LastActivity(f)
 	return state == LivenessUnknown && hasWritten && f.Model.SnapshotStartMs-last.At > f.OffsetFlushDeadlineMs()
 }
@@ -44,7 +44,7 @@ var signOfStopCache flow.Cache[string]
 // SignOfStop describes why MirrorMaker 2 may be stopped. It returns "" if there is no such sign, or if the stop is certain.
 //
 // Any sign rules out HEALTHY. Those beyond LivenessSuspect can last for ever, so no check waits for them to pass.
-func SignOfStop(f *flow.Flow) string { return signOfStopCache.PerFlow(f, findSignOfStop) }
+func (s *Status) SignOfStop() string { return signOfStopCache.PerFlow(s.flow, findSignOfStop) }
 
 func findSignOfStop(f *flow.Flow) string {
 	sign := signOfStopOnClusters(f)
@@ -63,7 +63,7 @@ func findSignOfStop(f *flow.Flow) string {
 func IsWorkerSilent(f *flow.Flow) bool { return f.Tasks.Reason().IsWorkerSilent() }
 
 func signOfStopOnClusters(f *flow.Flow) string {
-	if state, why := Liveness(f); state == LivenessSuspect {
+	if state, why := StatusOf(f).Process, StatusOf(f).Evidence; state == LivenessSuspect {
 		return strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
 	if !IsSilent(f) || SourceConnectorDownReason(f) != "" || f.Model.IsFromPaste() {

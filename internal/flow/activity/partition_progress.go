@@ -72,7 +72,7 @@ func observedConnectorOf(row flow.GroupPartition) *lag.Connector {
 		return ofFlow
 	}
 	c := *ofFlow
-	c.ReadsCommitted, c.MayDropRecords, c.IsDown = own.UsesReadCommitted(), own.MayDropRecords(), IsReplicationDown(own)
+	c.ReadsCommitted, c.MayDropRecords, c.IsDown = own.UsesReadCommitted(), own.MayDropRecords(), StatusOf(own).IsReplicationDown()
 	c.OffsetLagMax, _ = own.OffsetLagMax()
 	return &c
 }
@@ -91,7 +91,7 @@ func observeConnector(f *flow.Flow) lag.Connector {
 		MayDropRecords:      f.MayDropRecords(),
 		MayUseExactlyOnce:   f.MayUseExactlyOnce(),
 		MayHaveTransactions: f.Src.HasTransactions() != tristate.No,
-		IsDown:              IsReplicationDown(f),
+		IsDown:              StatusOf(f).IsReplicationDown(),
 		IsReplicating:       replicatedRecently(f) || targetGrew(f),
 		HasWritten:          hasNewHeartbeatOrSync(f),
 	}

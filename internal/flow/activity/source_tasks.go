@@ -11,10 +11,10 @@ import (
 // RunsSourceTasks reports whether a flow has running source tasks. Neither sign is enough alone: a killed worker leaves
 // its tasks RUNNING in the status topic, and dedicated mode writes heartbeats for a disabled flow too.
 func RunsSourceTasks(f *flow.Flow) tristate.Value {
-	state, _ := Liveness(f)
+	state := StatusOf(f).Process
 	isSilent := state == LivenessSuspect || state == LivenessDown
 	hasTask := slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
-		return t.Connector == flow.SourceConnectorClass && t.Task >= 0 && t.State == "RUNNING"
+		return t.Connector == flow.SourceConnectorClass && t.Task >= 0 && t.State == snapshot.Running
 	})
 	switch {
 	case isSilent, IsStoredAsDisabled(f), PausedOrStoppedState(f, flow.SourceConnectorClass) != "":

@@ -48,7 +48,7 @@ func hasMissedRound(f *flow.Flow) bool {
 
 func hasRunningCheckpointTask(f *flow.Flow) bool {
 	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
-		return t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING"
+		return t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == snapshot.Running
 	})
 }
 

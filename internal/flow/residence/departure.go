@@ -32,7 +32,7 @@ func findDeparture(f *flow.Flow) *Departure {
 	if HasRecordedFailover(f) || MayBeReturnFlow(f) || IsTwoWay(f) {
 		return nil
 	}
-	isStopped := activity.MayBeStopped(f) || MayHaveLostSource(f)
+	isStopped := activity.StatusOf(f).MayBeStopped() || MayHaveLostSource(f)
 	// A flow that runs is in question only if the source still lists a group's members, as it does just after its return.
 	hasMembersOnBoth := func(g snapshot.Group) bool { return f.Src.GroupHasMembers(g.ID) && f.Dst.GroupHasMembers(g.ID) }
 	if !isStopped && !slices.ContainsFunc(f.Src.Groups().OrZero(), hasMembersOnBoth) {
@@ -97,7 +97,7 @@ func hasOwnRecordsOnTarget(f *flow.Flow, partitions []flow.GroupPartition, group
 // newest offset sync, or at all while replication is down. Exactly-once adds transaction markers (KIP-618).
 func hasSurplusOnTarget(row flow.GroupPartition) bool {
 	targetEnd, isKnown := row.TargetLogEndOffset()
-	if earlier, exists := row.InPreviousSnapshot(); exists && isKnown && activity.IsReplicationDown(earlier.Flow) {
+	if earlier, exists := row.InPreviousSnapshot(); exists && isKnown && activity.StatusOf(earlier.Flow).IsReplicationDown() {
 		if before, wasKnown := earlier.TargetLogEndOffset(); wasKnown && targetEnd > before {
 			return true
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 )
 
 // LeftoverMembersMs is how long a restarted coordinator lists members that died with its cluster. It loads them from
@@ -39,7 +40,7 @@ func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string)
 // mayHaveHadOutage is false if only a deliberate stop and consumers on the target suggest a move. Without its members on the
 // source, the group of a test would then look as if it had moved.
 func mayHaveHadOutage(f *flow.Flow, d *Departure) bool {
-	return d.HasOwnRecords || !isSwitchedOffByOperator(f)
+	return d.HasOwnRecords || !activity.StatusOf(f).IsSwitchedOff()
 }
 
 // msOfSourceInView is a lower bound for how long the source has been back. No API reports when a broker started.

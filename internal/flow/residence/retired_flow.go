@@ -45,7 +45,7 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 		isOn, _, _ := own.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 		return isOn
 	})
-	isSyncRunning := syncsOffsets && f.RunsOnConnect() && activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "STOPPED"
+	isSyncRunning := syncsOffsets && f.RunsOnConnect() && activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != snapshot.Stopped
 	r.MayRewindGroups = isSyncRunning && slices.ContainsFunc(moved, func(id string) bool {
 		return !f.GroupFilterDecision(id).IsExcluded()
 	})
@@ -56,11 +56,7 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 // purpose. Unlike a connector's state or a disabled flow, silence is also what a crash leaves.
 func mayHaveCrashedBesideTest(f *flow.Flow, d *Departure) bool {
 	isUnconfirmed := slices.ContainsFunc(d.Groups, func(group string) bool { return IsMoveInferred(f, group) })
-	return !isSwitchedOffByOperator(f) && isUnconfirmed && !d.HasOwnRecords && !MayHaveLostSource(f)
-}
-
-func isSwitchedOffByOperator(f *flow.Flow) bool {
-	return activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" || activity.IsStoredAsDisabled(f)
+	return !activity.StatusOf(f).IsSwitchedOff() && isUnconfirmed && !d.HasOwnRecords && !MayHaveLostSource(f)
 }
 
 // countLeftOnSource counts the records that a stopped flow has not replicated. It returns nil if that is unknown.
@@ -91,20 +87,12 @@ func sumOver(partitions []flow.GroupPartition, count func(flow.GroupPartition) *
 
 // mayBeStoppedOnPurpose reports whether the flow is in a state into which an operator puts it. FAILED is not one.
 func mayBeStoppedOnPurpose(f *flow.Flow) bool {
-	if slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }) {
+	if slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool { return t.State == snapshot.Failed }) {
 		return false
 	}
-	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
-		return true
-	}
-	if f.RunsOnConnect() {
-		return false
-	}
-	enabled := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass), "enabled")
-	isDisabled := enabled != nil && enabled.Value == "false" && !activity.IsBeingEnabled(f)
-	liveness, _ := activity.Liveness(f)
-	wasToldToStop := liveness == activity.LivenessSuspect && HasRecordedFailover(f)
-	return isDisabled || wasToldToStop || liveness == activity.LivenessDown
+	status := activity.StatusOf(f)
+	wasToldToStop := status.Process == activity.LivenessSuspect && HasRecordedFailover(f)
+	return status.IsHalted() || !f.RunsOnConnect() && (status.IsDisabled || wasToldToStop)
 }
 
 // groupsThatLeft returns the groups that have moved to the target, and whether those are all that the flow covers.

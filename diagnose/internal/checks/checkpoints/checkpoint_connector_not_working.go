@@ -84,7 +84,7 @@ func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
 
 func isConnectorRunning(f *flow.Flow) bool {
 	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
-		return t.Connector == flow.CheckpointConnectorClass && t.Task < 0 && t.State == "RUNNING"
+		return t.Connector == flow.CheckpointConnectorClass && t.Task < 0 && t.State == snapshot.Running
 	})
 }
 
@@ -188,7 +188,7 @@ func (p downConnector) Finding() *finding.Finding {
 	fd := connectorFinding(f, slugs.CheckpointConnectorFailed)
 	fd.Cause = p.reason
 	fd.Observed = f.TaskStateEvidence(flow.CheckpointConnectorClass)
-	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) == "PAUSED" {
+	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) == snapshot.Paused {
 		fd.Consequence = "No new checkpoints are written. A paused task still commits its existing checkpoints from " +
 			"a separate thread, so group offsets on " + f.Target + " stay at those checkpoints."
 	}

@@ -68,7 +68,7 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 
 	within := finding.FormatAge(interval*1000 + f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs())
 	notice := fmt.Sprintf("MirrorMaker 2 looks for new groups every %d s (%s)", interval, mm2.KeyRefreshGroups)
-	switch liveness, why := activity.Liveness(f); {
+	switch liveness, why := activity.StatusOf(f).Process, activity.StatusOf(f).Evidence; {
 	case liveness >= activity.LivenessSuspect:
 		fd.Cause += ". MirrorMaker 2 is not looking for new groups at present: " + why
 		fd.Consequence = "If the group fails over, auto.offset.reset decides where its consumers start."
@@ -91,7 +91,7 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 
 func (p undiscoveredGroup) Fixes(m check.MergedFinding) []repair.Fix {
 	f, process := p.flow, repair.DeploymentPhrasesFor(p.flow).WhatToRestart
-	if liveness, _ := activity.Liveness(f); liveness >= activity.LivenessSuspect {
+	if activity.StatusOf(f).IsProcessMissing() {
 		text := "Start " + process + " again: it discovers groups on startup."
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}

@@ -33,7 +33,7 @@ func findLongBacklog(row flow.GroupPartition) check.Problem {
 
 // canJudgeBacklog is false for pasted output, which shows no times, and if the source connector is known to be down.
 func canJudgeBacklog(f *flow.Flow) bool {
-	return !f.Model.IsFromPaste() && !activity.IsReplicationDown(f)
+	return !f.Model.IsFromPaste() && !activity.StatusOf(f).IsReplicationDown()
 }
 
 // backlogUnknownReason returns a reason if old records that appear to be unreplicated may have been left out on

@@ -29,7 +29,7 @@ var reconfigurationFails = check.Check{
 // connector must have had time to discover the partition, or have logged that it cannot reconfigure its tasks.
 func findUnassignedPartition(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	if clues.IsInSourceTask(row).ValueOr(true) || !row.TargetPartition().Known() || activity.IsReplicationDown(row.SourceConnector()) {
+	if clues.IsInSourceTask(row).ValueOr(true) || !row.TargetPartition().Known() || activity.StatusOf(row.SourceConnector()).IsReplicationDown() {
 		return nil
 	}
 	backlog := activity.Progress(row)

@@ -34,8 +34,8 @@ var flowFailingCache flow.Cache[bool]
 // ACL is then more than a risk.
 func isFlowFailing(f *flow.Flow) bool {
 	return flowFailingCache.PerFlow(f, func(f *flow.Flow) bool {
-		state, _ := activity.Liveness(f)
-		hasFailed := func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }
+		state := activity.StatusOf(f).Process
+		hasFailed := func(t snapshot.TaskStatus) bool { return t.State == snapshot.Failed }
 		return state >= activity.LivenessSuspect || slices.ContainsFunc(f.Tasks.OrZero(), hasFailed) ||
 			findLoggedDenial(f, func(snapshot.LogMessage) bool { return true }) != nil
 	})

@@ -22,7 +22,7 @@ import (
 // A failed task and a lost source have findings of their own, which name the cause.
 func isStoppedAfterDeparture(f *flow.Flow) bool {
 	hasOtherCause := activity.FailureOf(f, flow.SourceConnectorClass) != "" || f.Src.ConnectionFailure != nil
-	return residence.DepartureOf(f) != nil && activity.MayBeStopped(f) && !hasOtherCause && !f.Model.IsForMove
+	return residence.DepartureOf(f) != nil && activity.StatusOf(f).MayBeStopped() && !hasOtherCause && !f.Model.IsForMove
 }
 
 // flowBeingLeft is a stopped flow whose groups, or some of them, consume on the target, although no move is recorded.
@@ -45,7 +45,7 @@ func (p flowBeingLeft) Finding() *finding.Finding {
 		fd.Notice = f.Name() + " is stopped, as expected during a move; no record is left on " + f.Source
 	case d.IsOrderly:
 		fd.Title, fd.Severity = "The flow is stopped, and has left groups without a current offset", finding.Warning
-	case activity.IsCertainlyStopped(f):
+	case activity.StatusOf(f).IsCertainlyStopped():
 		fd.Title = "Replication has stopped, and production may have moved to " + f.Target
 	default:
 		fd.Title = "MirrorMaker 2 may be stopped, and production may have moved to " + f.Target
@@ -55,8 +55,8 @@ func (p flowBeingLeft) Finding() *finding.Finding {
 }
 
 func (p flowBeingLeft) describeStop() string {
-	_, silence := activity.Liveness(p.flow)
-	return cmp.Or(activity.SourceConnectorDownReason(p.flow), silence, activity.SignOfStop(p.flow), "the flow is disabled")
+	silence := activity.StatusOf(p.flow).Evidence
+	return cmp.Or(activity.SourceConnectorDownReason(p.flow), silence, activity.StatusOf(p.flow).SignOfStop(), "the flow is disabled")
 }
 
 func (p flowBeingLeft) describeDeparture() string {
@@ -99,7 +99,7 @@ func (p flowBeingLeft) Fixes(check.MergedFinding) []repair.Fix {
 // strandedRows returns the partitions in which a group that has not moved lacks a safe and recent offset on the target, and
 // MirrorMaker 2 will not give it one.
 func strandedRows(f *flow.Flow) []flow.GroupPartition {
-	if !activity.AreCheckpointsAtRest(f) || !residence.JudgesOffsets(f) {
+	if !activity.StatusOf(f).AreCheckpointsAtRest() || !residence.JudgesOffsets(f) {
 		return nil
 	}
 	d := residence.DepartureOf(f)

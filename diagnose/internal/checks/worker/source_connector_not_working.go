@@ -34,7 +34,7 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 	if why := activity.ConnectorDownReason(f, flow.SourceConnectorClass); why != "" {
 		return stoppedSourceConnector{flow: activity.DownConnector(f, flow.SourceConnectorClass), why: why}
 	}
-	switch liveness, why := activity.Liveness(f); {
+	switch liveness, why := activity.StatusOf(f).Process, activity.StatusOf(f).Evidence; {
 	case liveness != activity.LivenessDown:
 		return nil
 	case residence.MayHaveLostSource(f):
@@ -76,7 +76,7 @@ func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknown
 	if f.Retirement != nil || isStoppedAfterDeparture(f) || activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		return nil
 	}
-	switch liveness, _ := activity.Liveness(f); liveness {
+	switch liveness := activity.StatusOf(f).Process; liveness {
 	case activity.LivenessSuspect:
 		return activity.MM2DownReason(f)
 	case activity.LivenessDown:
@@ -114,7 +114,7 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 		fd.Consequence = "The topics of this connector are no longer replicated, and get no new offset syncs."
 	}
 	if state := activity.PausedOrStoppedState(f, flow.SourceConnectorClass); state != "" {
-		fd.Title = "MirrorSourceConnector is " + strings.ToLower(state)
+		fd.Title = "MirrorSourceConnector is " + strings.ToLower(string(state))
 	}
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	return fd

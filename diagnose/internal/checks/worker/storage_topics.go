@@ -65,7 +65,7 @@ func (p unusableStorageTopic) Finding() *finding.Finding {
 		Cause:       fmt.Sprintf("the %s %s", strings.ReplaceAll(p.kind.Key(), ".", " "), p.fault.Detail),
 		Consequence: "A worker that starts or restarts exits at once.",
 	}
-	if state, why := activity.Liveness(f); state >= activity.LivenessSuspect {
+	if state, why := activity.StatusOf(f).Process, activity.StatusOf(f).Evidence; state >= activity.LivenessSuspect {
 		fd.Severity, fd.Cause = finding.Error, fd.Cause+"; "+why
 	}
 	fd.AddEvidence("topic", p.name)

@@ -81,7 +81,7 @@ func storeLoadUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 // is unknown.
 func firstTaskStart(f *flow.Flow) (at int64) {
 	for _, t := range f.Tasks.OrZero() {
-		isRunningTask := t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING"
+		isRunningTask := t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == snapshot.Running
 		if isRunningTask && t.Time > 0 && (at == 0 || t.Time < at) {
 			at = t.Time
 		}

@@ -17,7 +17,7 @@ import (
 func (d *aclDenial) addWorkerDenials() {
 	f := d.flow
 	topics := storageTopicsOnTarget(f)
-	state, _ := activity.Liveness(f)
+	state := activity.StatusOf(f).Process
 	isSilent := state >= activity.LivenessSuspect
 	isReadable := func(t storageTopic) bool { return !walk.IsDenied(f, f.Dst, access.TopicOperation("READ", t.name)) }
 	isSamePrincipal := f.Mode == mm2.ModeDedicated && slices.ContainsFunc(topics, isReadable)
