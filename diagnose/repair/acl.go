@@ -135,7 +135,7 @@ type grantingStep struct {
 }
 
 func (s grantingStep) plan(m *flowModel) action {
-	a, g := m.plan(s.step), s.grant
+	a, g := m.actionOf(s.step), s.grant
 	authorizer, whyUnknown := g.Cluster.Authorizer()
 	aclsOf := authorizer.ByResource()
 	for i, op := range slices.Concat(g.Missing, g.Untested) {

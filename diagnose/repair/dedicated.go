@@ -139,7 +139,7 @@ func (s loadSettingsStep) plan(m *flowModel) action {
 		return action{}
 	}
 	change, changed := m.model.unloaded, m.model.unloadedFlow
-	a := changed.plan(RestartStep(flow.SourceAndCheckpointConnectors))
+	a := changed.actionOf(RestartStep(flow.SourceAndCheckpointConnectors))
 	a.isOptional = s.isLast // a process that stays stopped gets the settings at its next start
 	isInConfigTopic := change.connector != flow.WorkerComponent && change.name != keyEnabled
 	if !s.isLast && isInConfigTopic {

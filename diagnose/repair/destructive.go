@@ -64,7 +64,7 @@ type JudgedStep struct {
 	Doubt Doubt
 }
 
-func (s JudgedStep) plan(m *flowModel) action { return m.plan(s.Step) }
+func (s JudgedStep) plan(m *flowModel) action { return m.actionOf(s.Step) }
 
 func (s JudgedStep) doubts(f *flow.Flow) []Doubt { return append(doubtsAbout(s.Step, f), s.Doubt) }
 

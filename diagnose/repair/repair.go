@@ -95,7 +95,7 @@ type stepOnFlow struct {
 
 func (s stepOnFlow) plan(m *flowModel) action {
 	other := m.model.of(s.flow)
-	return other.plan(s.step)
+	return other.actionOf(s.step)
 }
 
 func (s stepOnFlow) apply(m *flowModel) {
@@ -111,7 +111,7 @@ type guardedStep struct {
 }
 
 func (s guardedStep) plan(m *flowModel) action {
-	a := m.plan(s.step)
+	a := m.actionOf(s.step)
 	for i := range a.instructions {
 		a.instructions[i].Program = guard(s.requires, a.instructions[i].Program)
 	}
@@ -127,7 +127,7 @@ type titledStep struct {
 }
 
 func (s titledStep) plan(m *flowModel) action {
-	a := m.plan(s.step)
+	a := m.actionOf(s.step)
 	if len(a.instructions) == 1 {
 		a.instructions[0].Text = s.title
 		return a
@@ -149,7 +149,7 @@ type stepWithRiskyUndo struct {
 }
 
 func (s stepWithRiskyUndo) plan(m *flowModel) action {
-	a := m.plan(s.step)
+	a := m.actionOf(s.step)
 	for i := range a.instructions {
 		a.instructions[i].Undo += s.caveat
 		a.instructions[i].Warning = s.warning

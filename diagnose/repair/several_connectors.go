@@ -42,7 +42,7 @@ type independentSteps []Step
 func (s independentSteps) plan(m *flowModel) (all action) {
 	var warnings, notes []string
 	for _, step := range s {
-		a := m.plan(step)
+		a := m.actionOf(step)
 		all.instructions, all.objection = append(all.instructions, a.instructions...), cmp.Or(all.objection, a.objection)
 		warnings, notes = appendSentence(warnings, a.warning), appendSentence(notes, a.note)
 	}

@@ -126,7 +126,7 @@ func (t *trial) describe(text string) string {
 func (t *trial) run(steps []Step) *objection {
 	if t.main.Flow == nil || t.isPartial {
 		for _, step := range t.withRestarts(steps) {
-			a := t.main.plan(step)
+			a := t.main.actionOf(step)
 			if a.objection != nil && !a.objection.lacksStop {
 				return a.objection
 			}
@@ -136,7 +136,7 @@ func (t *trial) run(steps []Step) *objection {
 	}
 	before := t.main.replicationNow()
 	for _, step := range t.withRestarts(t.settingsBeforeRemoval(steps)) {
-		a := t.main.plan(step)
+		a := t.main.actionOf(step)
 		if a.objection != nil {
 			return a.objection
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
-// plan returns what a step amounts to once the gate has judged it. The step's first instruction carries its effects.
-func (m *flowModel) plan(step Step) action {
+// actionOf returns what a step amounts to once the gate has judged it. The step's first instruction carries its effects.
+func (m *flowModel) actionOf(step Step) action {
 	resolved := m.resolve(step)
 	a := resolved.plan(m)
 	if changing, changes := resolved.(changingStep); changes && len(a.instructions) > 0 {

@@ -72,7 +72,7 @@ func TestNoStepNamesAMissingConnector(t *testing.T) {
 	wantFix(t, try(f, RestartStep{flow.CheckpointConnectorClass}), "This fix is withheld: a->b has no MirrorCheckpointConnector that "+
 		"mm2doctor knows of. If it runs on another worker, give mm2doctor that worker too.")
 	fix := try(f, WrapInStopAndStart(flow.SourceAndCheckpointConnectors, DeleteCheckpointsTopicStep())...)
-	if len(fix.Steps) != 3 || strings.Contains(fix.Steps[1].Command, flow.CheckpointConnectorClass) {
+	if len(fix.Steps) != 4 || strings.Contains(fix.Steps[2].Command, flow.CheckpointConnectorClass) {
 		t.Errorf("a deletion waits for the missing connector: %+v", fix)
 	}
 }
