@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 )
 
@@ -135,6 +136,14 @@ func TestNamesStayData(t *testing.T) {
 		}
 		run(t, "fix.undo.sh", "", "DONE", name+"\n"+name+"\n")
 	}
+}
+
+func TestConditionIsAskedBeforeAnyChange(t *testing.T) {
+	start := stepOf("start", logLine("1"), nil)
+	start.OnlyIf = gate.Conditions{gate.ProductionStillOn("a")}
+	writeFix(t, start)
+	run(t, "fix.sh", "no\n", "Go on only if production is still on a.", "")
+	run(t, "fix.sh", "yes\n", "DONE", "1\n")
 }
 
 func TestBulkDataIsInAFile(t *testing.T) {

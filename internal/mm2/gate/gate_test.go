@@ -13,7 +13,8 @@ func TestJudge(t *testing.T) {
 	source := Connector("a->b", "MirrorSourceConnector")
 	set := func(key, value string) Effect { return Effect{Set, source, key, value} }
 	do := func(action Action, o Object) Effect { return Effect{Action: action, Object: o} }
-	left, declared := mm2.Purpose{Kind: mm2.BeingLeft, Basis: mm2.ByClusters}, mm2.Purpose{Kind: mm2.RecordsOnly, Basis: mm2.ByDeclaration}
+	left := mm2.PurposeOf(mm2.PurposeEvidence{AppearsLeft: true})
+	declared := mm2.PurposeOf(mm2.PurposeEvidence{Declared: new(mm2.RecordsOnly)})
 	passes, asksForProduction := Decision{}, Decision{OnlyIf: ProductionStillOn("a")}
 	bytesForHeaders, threeReplicas := set(mm2.KeyHeaderConverter, mm2.ByteArrayConverterClass), set("replication.factor", "3")
 	grant := Effect{Grant, Object{Kind: KindACL, Cluster: "b", Name: "*"}, "TOPIC", "READ"}
