@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // ReturnFlow is a change of direction for some topics: Flow is to replicate them, and Opposite is not to replicate them again.
@@ -189,9 +190,20 @@ func (r *ReturnFlow) replicationSteps() []Step {
 func (r *ReturnFlow) propertiesStep() ConfigStep {
 	values := r.filterSettings()
 	if !isEnabled(r.Flow) {
-		values = slices.Concat(finding.NamedValues{{Name: keyEnabled, Value: "true"}}, values, r.newFlowSettings())
+		values = slices.Concat(finding.NamedValues{{Name: keyEnabled, Value: "true"}}, r.restoredHeartbeats(), values, r.newFlowSettings())
 	}
 	return ConfigStep{Connectors: []string{flow.SourceConnectorClass}, Values: values}
+}
+
+// restoredHeartbeats takes back the second setting of DisableFlowStep, since heartbeats show that a flow runs.
+func (r *ReturnFlow) restoredHeartbeats() finding.NamedValues {
+	isOff := func(f *flow.Flow) bool {
+		return f.SettingEquals(flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled, "false") == tristate.Yes
+	}
+	if !isOff(r.Flow) || isOff(r.Opposite) {
+		return nil
+	}
+	return finding.NamedValues{{Name: mm2.KeyEmitHeartbeatsEnabled, Value: "true"}}
 }
 
 // replicationStepsPerConnector gives each topic back to the source connector that had it, which holds its stored offsets.
