@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -99,5 +100,18 @@ func TestConnectorThatLoopsIsNamed(t *testing.T) {
 	fix := found.Fixes[0]
 	if found.Subject.Connector != "loop" || !strings.Contains(fix.Text, "If not, delete it.") || !strings.Contains(fix.Steps[0].Command, "/connectors/loop") {
 		t.Errorf("connector %q: %s %+v", found.Subject.Connector, fix.Text, fix.Steps)
+	}
+}
+
+// The fix of a mistake in the file ends with a restart, which is what runs the stored tasks.
+func TestStoredTasksOfDisabledFlowRaiseNoMistakeInTheFile(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-608/near.json")
+	f := &s.Flows[0]
+	f.Workers = []snapshot.Worker{{Cluster: f.Target}, {Cluster: f.Source, IsOpposite: true, HasTasksOfDisabledFlow: true}}
+	s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{
+		{Code: int(codes.UnknownKey), Slug: slugs.MisspeltKey, Severity: "error", Flow: f.Name(), Key: "refresh.topic.interval.seconds", Cause: "no such key"},
+	})
+	if r, _ := Run(s, Options{}); r.Summary.Warnings != 1 || r.Findings[0].Slug != slugs.DisabledFlowHasTasks {
+		t.Errorf("%d warnings: %s", r.Summary.Warnings, flows.IndexSeverities(r))
 	}
 }

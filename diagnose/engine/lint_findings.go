@@ -382,7 +382,8 @@ func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) 
 	}
 	isProblemOfFlow := func(c *candidate) bool {
 		fd := c.finding
-		return fd.Severity > finding.Info && !fd.IsAboutConnection() && l.appliesToFlow(fd.Flow)
+		isOfOppositeFlow := fd.Slug == slugs.DisabledFlowHasTasks
+		return fd.Severity > finding.Info && !fd.IsAboutConnection() && !isOfOppositeFlow && l.appliesToFlow(fd.Flow)
 	}
 	if l.candidate.finding.Severity == finding.Error && slices.ContainsFunc(clusterFindings, isProblemOfFlow) {
 		return finding.Warning
