@@ -22,10 +22,6 @@ func (e *engine) unjudgedOffsets(f *flow.Flow, r *finding.Report) (why string) {
 	if hasGroup || f.Retirement != nil || residence.IsReturnFlow(f) || f.Model.IsForMove || !e.isWhole {
 		return ""
 	}
-	isIgnored := func(c *candidate) bool {
-		isSwitchedOff := c.finding.Code == codes.CheckpointConnectorNotWorking || c.finding.Code == codes.GroupOffsetSyncDisabled
-		return c.subject.Flow == f && isSwitchedOff && c.rootCause().acceptReason != ""
-	}
 	switch p := residence.PurposeOf(f); {
 	case f.SelectedByFlag.Groups && p.IsOptedOutOfOffsets():
 		return ""
@@ -33,10 +29,21 @@ func (e *engine) unjudgedOffsets(f *flow.Flow, r *finding.Report) (why string) {
 		return "as declared"
 	case p.NoOffsetsBy == mm2.BySettings:
 		return "as their sync is off"
-	case slices.ContainsFunc(e.candidates, isIgnored):
+	case e.ignoredOffsetSync(f) != nil:
 		return "as their findings are ignored"
 	}
 	return ""
+}
+
+// ignoredOffsetSync returns the finding that the flow syncs no group offsets, if the operator ignores it. Otherwise it returns nil.
+func (e *engine) ignoredOffsetSync(f *flow.Flow) *candidate {
+	for _, c := range e.candidates {
+		isSwitchedOff := c.finding.Code == codes.CheckpointConnectorNotWorking || c.finding.Code == codes.GroupOffsetSyncDisabled
+		if c.subject.Flow == f && isSwitchedOff && c.rootCause().acceptReason != "" {
+			return c.rootCause()
+		}
+	}
+	return nil
 }
 
 // addRecordsOfFlows sets Records on each flow whose records are all that is judged.

@@ -214,6 +214,11 @@ func withoutTargetOffsets(t *testing.T) flows.Small {
 
 func TestFlowForRecordsAlone(t *testing.T) {
 	declare := func(s flows.Small, _ *Options) { s.Scope.Purposes = mm2.DeclaredPurposes{"a->b": mm2.RecordsOnly} }
+	ignore := func(_ flows.Small, o *Options) {
+		o.AcceptReason = func(f *finding.Finding) string {
+			return map[bool]string{true: "records-only"}[f.Code == codes.GroupOffsetSyncDisabled]
+		}
+	}
 	const arrive = "the records of 1 partition arrive on b; offsets are not judged, "
 	for name, tc := range map[string]struct {
 		change   func(flows.Small, *Options)
@@ -229,10 +234,11 @@ func TestFlowForRecordsAlone(t *testing.T) {
 			})
 			s.Flows[0].RunningConfig = s.Flows[0].FileConfig
 		}, finding.VerdictHealthy, arrive + "as their sync is off"},
-		"ignored": {func(_ flows.Small, o *Options) {
-			o.AcceptReason = func(f *finding.Finding) string {
-				return map[bool]string{true: "records-only"}[f.Code == codes.GroupOffsetSyncDisabled]
-			}
+		"ignored": {ignore, finding.VerdictHealthy, arrive + "as their findings are ignored"},
+		"ignored, with an expired commit": {func(s flows.Small, o *Options) {
+			ignore(s, o)
+			s.Commit(0, func(c *snapshot.CommittedOffset) { c.Offset = 0 })
+			s.Log(0, func(p *snapshot.Partition) { p.Start = snapshot.KnownFact[int64](1) })
 		}, finding.VerdictHealthy, arrive + "as their findings are ignored"},
 		"a named group": {func(s flows.Small, o *Options) { declare(s, o); s.Scope.Groups = []string{"billing"} }, finding.VerdictBroken, "group billing"},
 		"an expected group": {func(s flows.Small, o *Options) {

@@ -71,6 +71,8 @@ type flowFindings struct {
 	own  map[subjectKey][]*candidate // on a group partition
 	wide map[subjectKey][]int        // on the flow, a group or a topic, as indexes into engine.candidates
 	loop *candidate                  // on the flow or on its opposite flow; may be nil
+
+	ignoredSync *candidate // see engine.ignoredOffsetSync
 }
 
 func (e *engine) findingsOfFlow(f *flow.Flow) flowFindings {
@@ -86,7 +88,7 @@ func (e *engine) findingsOfFlow(f *flow.Flow) flowFindings {
 			wide[subjectKeyOf(x.finding)] = append(wide[subjectKeyOf(x.finding)], n)
 		}
 	}
-	return flowFindings{own: own, wide: wide, loop: e.loopFinding(f)}
+	return flowFindings{own: own, wide: wide, loop: e.loopFinding(f), ignoredSync: e.ignoredOffsetSync(f)}
 }
 
 func (e *engine) loopFinding(f *flow.Flow) *candidate {
@@ -108,6 +110,9 @@ func (e *engine) causeOf(row flow.GroupPartition, a outcome.Assessment, findings
 	}
 	name := row.Flow.Name()
 	cause := e.statusFinding(row, a, findings.own[subjectKey{name, row.Group, row.Topic, row.Part}], findings.wide)
+	if cause == nil && findings.ignoredSync != nil && a.Status == outcome.StatusOK && !row.TargetOffset().Known() {
+		return findings.ignoredSync // an expired commit needs no translation, but that is no sign of a working standby
+	}
 	if a.Disposition != finding.DispositionIntended && (cause == nil || cause.finding.Severity < finding.Error) {
 		return cmp.Or(e.missingStreamsState(findings.wide[subjectKey{name, row.Group, "", -1}]), cause)
 	}
