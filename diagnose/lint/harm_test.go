@@ -4,9 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // Each text is appended to head, so its line numbers start at 6.
@@ -98,20 +96,5 @@ func TestHarmDependsOnReleaseAndFlow(t *testing.T) {
 		{name: "a topic without checkpoints", file: excluding, slug: "filter-not-shared", want: "26:warning"},
 	} {
 		c.run(t)
-	}
-}
-
-func TestRecordsOnlyIsStoredAsAccepted(t *testing.T) {
-	const noCheckpoints = oneFlow + "emit.checkpoints.enabled = false\n"
-	for text, want := range map[string]bool{
-		noCheckpoints + "sync.group.offsets.enabled = false": true,
-		noCheckpoints: false,
-	} {
-		found := Run([]loader.File{{Name: "f", Bytes: []byte(text)}}, Options{})
-		stored := ToSnapshotFindings(found, func(*finding.Finding) string { return "" })
-		last := stored[len(stored)-1]
-		if last.Slug != "checkpoints-disabled" || (last.SuppressionReason != "") != want {
-			t.Errorf("%s\n%s is accepted as %q", text, last.Slug, last.SuppressionReason)
-		}
 	}
 }

@@ -137,13 +137,14 @@ func (p haltedConnector) describe() draft {
 		d.cause = fmt.Sprintf("The source connector is %s, but the checkpoint connector of the same flow is still "+
 			"running and keeps committing translations of old offsets on %s.", p.state.Value, f.Target)
 		d.consequence = "If groups run on " + f.Target + ", being briefly inactive is enough for them to be rewound."
-		d.fixes = f.setup.textOnlyFix("Stop the checkpoint connector as well, or run both.")
+		d.fixes = f.setup.textOnlyFix("Stop the checkpoint connector as well. Run both only if production is still on %s.", f.Source)
 		return d
 	}
 	d.cause = fmt.Sprintf("The checkpoint connector is %s while the source connector is replicating, "+
 		"so no checkpoints are emitted.", p.state.Value)
 	d.consequence, d.harmsOnlyOffsets = "Offsets on "+f.Target+" become stale.", true
-	d.fixes = f.setup.textOnlyFix("Resume the checkpoint connector.")
+	d.fixes = f.setup.textOnlyFix("If production is still on %s, resume the checkpoint connector. If the groups have moved to %s, "+
+		"it could rewind them there.", f.Source, f.Target)
 	return d
 }
 

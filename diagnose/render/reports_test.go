@@ -26,7 +26,7 @@ func envelope(flows ...string) *finding.Report {
 			Source: finding.ClusterInfo{Alias: f[:1], ClusterID: snapshot.KnownFact("MkU3OEVBNTcwNTJENDM2Qk"), Bootstrap: []string{"kafka-" + f[:1] + "1:9092", "kafka-" + f[:1] + "2:9092"}, Version: "3.9"},
 			Target: finding.ClusterInfo{Alias: f[3:], ClusterID: snapshot.KnownFact("q1Sh-9_ISia_zwGINzRvyQ"), Bootstrap: []string{"kafka-" + f[3:] + "1:9092"}, Version: "3.9"},
 			MM2:    finding.MM2VersionInfo{Range: [2]*string{ptr("3.7.1"), nil}, Generations: []string{"G5"}, Basis: "every stored checkpoint is what 3.7.1 and newer compute"},
-			Mode:   "dedicated", File: "mm2.properties",
+			Mode:   "dedicated", File: "mm2.properties", Purpose: finding.PurposeInfo{Kind: "standby", Basis: "default"},
 		})
 	}
 	return r

@@ -13,14 +13,10 @@ import (
 // stopConsumersFix returns a fix that stops the group's consumers on the target, so that MirrorMaker 2 can commit its
 // offsets. consumers lists them, and closing is the fix's last sentence.
 func stopConsumersFix(f *flow.Flow, group, consumers, closing string) repair.Fix {
-	text := fmt.Sprintf("%s must not run on %s. %s", group, f.Target, closing)
-	if !residence.IsBeingLeft(f) { // otherwise the gate asks which side is production
-		text = fmt.Sprintf("If %s is the active cluster, %s", f.Source, text)
-	}
 	return repair.Fix{
 		Mode:   mm2.ModeKafka,
 		WaitMs: repair.NextCommitWaitMs(f),
-		Text:   text,
+		Text:   closing,
 		Steps: []repair.Step{
 			stopConsumersStep(f, group, ": "+consumers),
 			repair.ManualStep{Text: "verify that the group is empty", Command: describeGroupOnTargetCommand(f, group, "--state")},
@@ -30,11 +26,17 @@ func stopConsumersFix(f *flow.Flow, group, consumers, closing string) repair.Fix
 
 // stopOrExcludeFixes chooses by the group's home between stopping it on the target and excluding it from the flow.
 func stopOrExcludeFixes(row flow.GroupPartition, stop, exclude repair.Fix) []repair.Fix {
-	switch r := residence.Of(row.Flow, row.Group); {
+	f := row.Flow
+	switch r := residence.Of(f, row.Group); {
 	case r.Assigned.Home == residence.OnTarget:
 		return []repair.Fix{exclude}
+	case residence.IsBeingLeft(f): // the gate asks which side is production
+		stop.Text = fmt.Sprintf("%s must not run on %s. %s", row.Group, f.Target, stop.Text)
 	case r.MayBelongOnTarget():
-		stop.Text = fmt.Sprintf("If the group has moved to %s, %s. %s", row.Flow.Target, r.HowToAssign(), stop.Text)
+		stop.If = gate.NotLivingOn(f.Target, row.Group)
+		stop.Text = fmt.Sprintf("If it has moved there, %s. %s", r.HowToAssign(), stop.Text)
+	default:
+		stop.Text = fmt.Sprintf("If %s is the active cluster, %s must not run on %s. %s", f.Source, row.Group, f.Target, stop.Text)
 	}
 	return []repair.Fix{stop, exclude}
 }

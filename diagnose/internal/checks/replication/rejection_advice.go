@@ -302,7 +302,7 @@ func deliveryTimeoutFix(r rejectedRecords) []repair.Fix {
 
 func changeTopicNameFix(f *flow.Flow) []repair.Fix {
 	text := "If the name collides with a topic on " + f.Target + " that was replicated under an earlier " +
-		"replication.policy.separator, restore that separator, or delete that topic if nobody needs it. Otherwise " +
+		"replication.policy.separator, restore that separator, or ask that topic's owner whether it can go. Otherwise " +
 		"choose a separator and an alias that give a legal name. Changing them renames every target topic."
 	return fixThenRestart(f, text, repair.ManualStep{Text: "make the name of the target topic available and legal"})
 }
