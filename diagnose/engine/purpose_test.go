@@ -59,6 +59,10 @@ func (s leftFlow) addAbandonedGroup() {
 	})
 }
 
+func (s leftFlow) declareTargetAsHome() {
+	s.Scope.Homes = snapshot.DeclaredHomes{{Pattern: "*", Matches: func(string) bool { return true }, Clusters: []string{"b"}}}
+}
+
 func (s leftFlow) silenceFor(ms int64) {
 	s.Flows[0].LastHeartbeat = snapshot.KnownFact(s.StartedAt - ms)
 }
@@ -123,11 +127,30 @@ func TestFlowThatIsBeingLeft(t *testing.T) {
 				s.leaveRecords()
 				s.silenceFor(10 * minute)
 			},
-			"being-left", finding.VerdictDegraded, gate.ProductionMoved, "",
+			"being-left", finding.VerdictBroken, gate.ProductionMoved, "40 unreplicated records",
 		},
-		"a finished migration in dedicated mode": {
+		"a failover has left records, and the homes are declared": {
+			func(s leftFlow) {
+				s.consumeOnTarget()
+				s.produceOnTarget()
+				s.leaveRecords()
+				s.silenceFor(10 * minute)
+				s.declareTargetAsHome()
+			},
+			"being-left", finding.VerdictDegraded, unasked, "never receive these records",
+		},
+		"a crash beside a test that produces too": {
 			func(s leftFlow) { s.consumeOnTarget(); s.produceOnTarget(); s.silenceFor(10 * minute) },
-			"being-left", finding.VerdictHealthy, unasked, "",
+			"being-left", finding.VerdictBroken, gate.ProductionMoved, "no unreplicated record",
+		},
+		"a declared home gives a group no offset": {
+			func(s leftFlow) {
+				s.consumeOnTarget()
+				s.addAbandonedGroup()
+				s.silenceFor(10 * minute)
+				s.declareTargetAsHome()
+			},
+			"being-left", finding.VerdictDegraded, unasked, "according to auto.offset.reset",
 		},
 		"a planned stop with an abandoned group": {
 			func(s leftFlow) {
@@ -183,7 +206,7 @@ func TestDeclaredHomeSettlesASilentFlow(t *testing.T) {
 	s := newLeftFlow(t)
 	s.consumeOnTarget()
 	s.silenceFor(600_000)
-	s.Scope.Homes = snapshot.DeclaredHomes{{Pattern: "*", Matches: func(string) bool { return true }, Clusters: []string{"b"}}}
+	s.declareTargetAsHome()
 	if r, _ := Run(s.Snapshot, Options{}); r.Summary.Verdict != finding.VerdictHealthy || r.Summary.MovedGroups != 1 {
 		t.Errorf("%s: %s", r.Summary.Verdict, r.Summary.Text)
 	}

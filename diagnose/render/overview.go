@@ -142,10 +142,13 @@ func (p *printer) printOpenQuestion() {
 // stopWarning is shown beside any finding, because a stopped MirrorMaker 2 would explain most, and defeat their fixes.
 func (p *printer) stopWarning() string {
 	for _, f := range p.busyFlows() {
-		isInferred := f.Purpose.Basis == mm2.ByClusters.String()
-		if isSaidByFinding := f.IsBeingLeft() && isInferred; f.SignOfStop != "" && !isSaidByFinding {
+		isInferred := f.IsBeingLeft() && f.Purpose.Basis == mm2.ByClusters.String()
+		isOfStop := func(fd finding.Finding) bool { return fd.Flow == f.Name && fd.Code == codes.SourceConnectorNotWorking }
+		if isSaidByFinding := isInferred && slices.ContainsFunc(p.report.Findings, isOfStop); f.SignOfStop != "" && !isSaidByFinding {
 			text := fmt.Sprintf("MirrorMaker 2 may be stopped for %s (MM2D-112): %s", p.clean(f.Name), p.prose(f.SignOfStop))
 			switch isSaidByFix := p.primaryFinding() == nil && mayBeDown(f); {
+			case isInferred:
+				text += ". Start it only if production is still on " + p.clean(f.Source.Alias)
 			case f.IsBeingLeft():
 				text += ". Groups have failed over along this flow, and it would send them old records. Before you start " +
 					"or restart it, see mm2doctor cutover status"

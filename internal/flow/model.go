@@ -198,6 +198,8 @@ func (m *Model) MaxDuplicates() int64 {
 // is seen to write there. cutover asks for that after a failover, and for the return flow after a failback.
 type Retirement struct {
 	MovedGroups []string // sorted
+	// GroupsWithoutOffsets are those of MovedGroups that are on the target only by their declared home.
+	GroupsWithoutOffsets []string
 	// Unreplicated counts the records that are left on the source. It is nil if that is unknown.
 	Unreplicated *finding.CountRange
 	// IsAccountedFor is set if no record is left on the source, or the history has a failover that explains them.

@@ -18,8 +18,10 @@ type Departure struct {
 	HasOwnRecords bool
 	// Unreplicated counts the records that are left on the source. It is nil if that is unknown.
 	Unreplicated *finding.CountRange
-	// IsOrderly is set if the stop is no fault: it may be deliberate, no record waits, and producers have moved too.
+	// IsOrderly is set if the stop is no fault: an operator has switched the flow off, no record waits, and producers have moved too.
 	IsOrderly bool
+	// IsConfirmed is set if the operator has declared the target as the home of all Groups, or has taken them out of the flow.
+	IsConfirmed bool
 }
 
 var departureCache flow.Cache[*Departure]
@@ -45,7 +47,9 @@ func findDeparture(f *flow.Flow) *Departure {
 		return nil
 	}
 	d.HasOwnRecords, d.Unreplicated = hasOwnRecordsOnTarget(f, partitions, d.Groups), countLeftOnSource(f, partitions)
-	d.IsOrderly = mayBeStoppedOnPurpose(f) && d.HasOwnRecords && d.Unreplicated.IsZeroCount() && !f.Model.IsForMove
+	d.IsConfirmed = !slices.ContainsFunc(d.Groups, func(group string) bool { return IsMoveInferred(f, group) })
+	isSwitchedOff := mayBeStoppedOnPurpose(f) && activity.StatusOf(f).IsSwitchedOff()
+	d.IsOrderly = isSwitchedOff && d.HasOwnRecords && d.Unreplicated.IsZeroCount() && !f.Model.IsForMove
 	// After an orderly stop, the groups that have yet to move may go on until they have consumed what the source has.
 	showsUse := func(g snapshot.Group) bool {
 		mayDrain := d.IsOrderly && !sorted.Contains(d.Groups, g.ID)

@@ -35,6 +35,9 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 		return nil
 	}
 	r := &flow.Retirement{MovedGroups: moved, Unreplicated: countLeftOnSource(f, partitions)}
+	if f.Moves == nil { // otherwise the history has the offsets that a move has set, and cutover status compares them
+		r.GroupsWithoutOffsets = groupsWithoutOffsets(f, moved)
+	}
 	// Excluded topics are not counted, and only a planned move has waited for their records.
 	wasPlanned := f.Moves != nil && !HasRecordedFailover(f)
 	if hasHandedOver && !wasPlanned {
@@ -52,11 +55,21 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 	return r
 }
 
-// mayHaveCrashedBesideTest reports whether nothing but consumers on the target suggests that a silent process was stopped on
-// purpose. Unlike a connector's state or a disabled flow, silence is also what a crash leaves.
+// mayHaveCrashedBesideTest reports whether nothing but activity on the target suggests that a silent process was stopped on
+// purpose. Unlike a connector's state or a disabled flow, silence is also what a crash leaves, and a test may produce too.
 func mayHaveCrashedBesideTest(f *flow.Flow, d *Departure) bool {
-	isUnconfirmed := slices.ContainsFunc(d.Groups, func(group string) bool { return IsMoveInferred(f, group) })
-	return !activity.StatusOf(f).IsSwitchedOff() && isUnconfirmed && !d.HasOwnRecords && !MayHaveLostSource(f)
+	return !activity.StatusOf(f).IsSwitchedOff() && !d.IsConfirmed && !MayHaveLostSource(f)
+}
+
+// groupsWithoutOffsets returns those of the groups that are known to have neither members nor offsets on the target.
+func groupsWithoutOffsets(f *flow.Flow, groups []string) []string {
+	return slices.DeleteFunc(slices.Clone(groups), func(id string) bool {
+		lacksOffset := func(row flow.GroupPartition) bool {
+			return row.TargetOffset().Absent() && f.IsReplicatedTopic(row.Topic)
+		}
+		hasOffsets := len(flow.LookupGroup(f.Dst, id).OrZero().Offsets.OrZero()) > 0
+		return hasOffsets || f.Dst.GroupHasMembers(id) || !slices.ContainsFunc(f.SourceRowsOf(id), lacksOffset)
+	})
 }
 
 // countLeftOnSource counts the records that a stopped flow has not replicated. It returns nil if that is unknown.

@@ -22,7 +22,12 @@ import (
 // A failed task and a lost source have findings of their own, which name the cause.
 func isStoppedAfterDeparture(f *flow.Flow) bool {
 	hasOtherCause := activity.FailureOf(f, flow.SourceConnectorClass) != "" || f.Src.ConnectionFailure != nil
-	return residence.DepartureOf(f) != nil && activity.StatusOf(f).MayBeStopped() && !hasOtherCause && !f.Model.IsForMove
+	d, status := residence.DepartureOf(f), activity.StatusOf(f)
+	if d == nil || hasOtherCause || f.Model.IsForMove {
+		return false
+	}
+	// A mere sign of a stop also arises from transaction markers, so a test consumer is not enough beside it.
+	return status.IsCertainlyStopped() || status.IsProcessMissing() || status.SignOfStop() != "" && d.HasOwnRecords
 }
 
 // flowBeingLeft is a stopped flow whose groups, or some of them, consume on the target, although no move is recorded.
@@ -39,7 +44,7 @@ func (p flowBeingLeft) Finding() *finding.Finding {
 	}
 	fd.AddEvidence("groups on "+f.Target, len(d.Groups))
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, d.Groups[0]), repair.DescribeGroupCommand(f.Src, d.Groups[0]))
-	switch stranded := groupsOfRows(strandedRows(f)); {
+	switch stranded := strandedGroups(f); {
 	case d.IsOrderly && len(stranded) == 0:
 		fd.Title, fd.Severity, fd.Kind = "The flow is stopped, and production has moved to "+f.Target, finding.Info, "retired"
 		fd.Notice = f.Name() + " is stopped, as expected during a move; no record is left on " + f.Source
@@ -77,33 +82,36 @@ func (p flowBeingLeft) describeLeftBehind() string {
 	if count.IsZeroCount() {
 		left = "no unreplicated record"
 	}
-	if stranded := groupsOfRows(strandedRows(f)); len(stranded) > 0 {
+	if stranded := strandedGroups(f); len(stranded) > 0 {
 		left += fmt.Sprintf(", and %s without a current offset on %s", flow.JoinTruncated(stranded, 3), f.Target)
 	}
 	return fmt.Sprintf("Left on %s: %s.", f.Source, left)
 }
 
 func (p flowBeingLeft) Fixes(check.MergedFinding) []repair.Fix {
-	f, stranded := p.flow, strandedRows(p.flow)
+	f, stranded := p.flow, strandedGroups(p.flow)
 	switch {
 	case !p.departure.IsOrderly:
 		return answersOnProduction(f, stranded)
 	case len(stranded) == 0:
 		return repair.KafkaFix("Keep the flow stopped, and start the remaining consumers on "+f.Target+" once they have stopped on "+f.Source+".", 0)
 	}
-	text := fmt.Sprintf("Keep the flow stopped. Before such a group starts on %s, stop it on %s and set its offsets. An abandoned "+
-		"group needs nothing: this warning ends when it is deleted on %[2]s, or its offsets expire.", f.Target, f.Source)
-	return repair.KafkaFix(text, 0, translateSteps(f, stranded)...)
+	return repair.KafkaFix("Keep the flow stopped. "+adviceForStrandedGroups(f), 0, translateSteps(f, stranded)...)
 }
 
-// strandedRows returns the partitions in which a group that has not moved lacks a safe and recent offset on the target, and
-// MirrorMaker 2 will not give it one.
-func strandedRows(f *flow.Flow) []flow.GroupPartition {
+func adviceForStrandedGroups(f *flow.Flow) string {
+	return fmt.Sprintf("Before such a group starts on %s, stop it on %s and set its offsets. An abandoned group needs nothing: "+
+		"this warning ends when it is deleted on %[2]s, or its offsets expire.", f.Target, f.Source)
+}
+
+// strandedGroups returns the groups that have not moved and lack a safe and recent offset on the target, if MirrorMaker 2 will not
+// give them one.
+func strandedGroups(f *flow.Flow) []string {
 	if !activity.StatusOf(f).AreCheckpointsAtRest() || !residence.JudgesOffsets(f) {
 		return nil
 	}
 	d := residence.DepartureOf(f)
-	return check.RowsWhere(f.GroupPartitions, func(row flow.GroupPartition) bool {
+	rows := check.RowsWhere(f.GroupPartitions, func(row flow.GroupPartition) bool {
 		if row.Part < 0 || slices.Contains(d.Groups, row.Group) || !row.KnownToPassCheckpointFilters() || outcome.LeftoverOf(row) != outcome.NoLeftover {
 			return false
 		}
@@ -111,9 +119,7 @@ func strandedRows(f *flow.Flow) []flow.GroupPartition {
 		lacksOffset := predicted == finding.OutcomeNoOffset && !row.SourcePartition().OrZero().IsEmpty()
 		return lacksOffset || predicted == finding.OutcomeResumes && outcome.ExceedsDuplicatesLimit(row)
 	})
-}
-
-func groupsOfRows(rows []flow.GroupPartition) (groups []string) {
+	var groups []string
 	for _, row := range rows {
 		groups = append(groups, row.Group)
 	}
@@ -121,9 +127,9 @@ func groupsOfRows(rows []flow.GroupPartition) (groups []string) {
 }
 
 // translateSteps covers all offsets of the groups, which are about to move.
-func translateSteps(f *flow.Flow, rows []flow.GroupPartition) []repair.Step {
+func translateSteps(f *flow.Flow, groups []string) []repair.Step {
 	var args []string
-	for _, group := range groupsOfRows(rows) {
+	for _, group := range groups {
 		args = append(args, "--group", flow.QuotePattern(group))
 	}
 	if len(args) == 0 {
@@ -134,26 +140,31 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition) []repair.Step {
 		Command:          repair.TranslateCommand(f, append(args, "--apply", "")...),
 		Undo:             "run mm2doctor translate rollback with the journal named in the output",
 		SetsExactOffsets: true,
-		Effects:          repair.OnGroups(gate.Set, f.Target, groupsOfRows(rows)...),
+		Effects:          repair.OnGroups(gate.Set, f.Target, groups...),
 	}}
 }
 
 // answersOnProduction gives a fix to each answer, since only the operator knows whether the consumers on the target are the real
 // ones. The likelier answer comes first: producers on the target speak for a move.
-func answersOnProduction(f *flow.Flow, stranded []flow.GroupPartition) []repair.Fix {
+func answersOnProduction(f *flow.Flow, stranded []string) []repair.Fix {
+	if isMoveSettled(f) {
+		stay := stayOnTargetFix(f, stranded)
+		stay.If = gate.Condition{}
+		return []repair.Fix{stay}
+	}
 	start := repair.Fix{
 		If:     gate.ProductionStillOn(f.Source),
-		Text:   "start the flow again, and check its log for why it stopped.",
+		Text:   "Start the flow again, and check its log for why it stopped.",
 		WaitMs: resumeWaitMs(f),
 		Steps:  []repair.Step{repair.RestartStep{flow.SourceConnectorClass}},
 	}
 	switch {
 	case activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "":
-		start.Text, start.Steps = "resume the flow.", []repair.Step{repair.ResumeStep(flow.SourceConnectorClass)}
+		start.Text, start.Steps = "Resume the flow.", []repair.Step{repair.ResumeStep(flow.SourceConnectorClass)}
 	case activity.IsStoredAsDisabled(f):
-		start.Text, start.Steps, start.Effects = "enable the flow again, and restart MirrorMaker 2.", nil, repair.OnFlow(gate.Start, f)
+		start.Text, start.Steps, start.Effects = "Enable the flow again, and restart MirrorMaker 2.", nil, repair.OnFlow(gate.Start, f)
 	case activity.HaveWorkersLeft(f), activity.IsWorkerSilent(f): // no REST API would answer a restart
-		start.Text, start.Steps, start.Effects = "start MirrorMaker 2's workers again.", nil, repair.OnFlow(gate.Start, f)
+		start.Text, start.Steps, start.Effects = "Start MirrorMaker 2's workers again.", nil, repair.OnFlow(gate.Start, f)
 	}
 	if d := residence.DepartureOf(f); d != nil && !d.HasOwnRecords && f.Retirement == nil {
 		return []repair.Fix{start, stayOnTargetFix(f, stranded)}
@@ -161,19 +172,29 @@ func answersOnProduction(f *flow.Flow, stranded []flow.GroupPartition) []repair.
 	return []repair.Fix{stayOnTargetFix(f, stranded), start}
 }
 
-func stayOnTargetFix(f *flow.Flow, stranded []flow.GroupPartition) repair.Fix {
-	fix := repair.Fix{
-		Mode: mm2.ModeKafka,
-		If:   gate.ProductionMovedTo(f.Target),
-		Text: "keep " + f.Name() + " stopped, or old records would arrive after newer ones.",
-	}
-	if f.Retirement == nil {
-		fix.Text += fmt.Sprintf(" Put `homes: {\"*\": %s}` in .mm2doctor.yaml.", f.Target)
+// isMoveSettled reports whether the operator has answered for the consumers, and the target's records for the producers.
+func isMoveSettled(f *flow.Flow) bool {
+	d := residence.DepartureOf(f)
+	return f.Retirement != nil && d != nil && d.IsConfirmed && d.HasOwnRecords
+}
+
+func keepStoppedAdvice(f *flow.Flow) string {
+	return "Keep " + f.Name() + " stopped, or old records would arrive after newer ones."
+}
+
+func stayOnTargetFix(f *flow.Flow, stranded []string) repair.Fix {
+	fix := repair.Fix{Mode: mm2.ModeKafka, If: gate.ProductionMovedTo(f.Target), Text: keepStoppedAdvice(f)}
+	switch declare := fmt.Sprintf("`homes: {\"*\": %s}` in .mm2doctor.yaml.", f.Target); {
+	case f.Retirement != nil:
+	case len(stranded) > 0:
+		fix.Text += " Once all groups have their offsets, put " + declare
+	default:
+		fix.Text += " Put " + declare
 	}
 	fix.Text += " To move back, see mm2doctor explain way-back."
 	if !unreplicatedOf(f).IsZeroCount() {
 		fix.Steps = []repair.Step{repair.ManualStep{
-			Text: "save the records that never reached " + f.Target,
+			Text: "save the records that never reached " + f.Target + ", unless you have done so",
 			Command: repair.MM2DoctorCommand("compare", repair.MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source+":"+f.Target),
 				"--export lost.jsonl"),
 		}}

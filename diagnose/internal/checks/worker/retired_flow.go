@@ -37,10 +37,18 @@ func (p retiredFlow) Finding() *finding.Finding {
 		fd.Cause += fmt.Sprintf("; unreplicated records on %s: %s", f.Source, r.Unreplicated)
 		fd.Notice += fmt.Sprintf(" (unreplicated records: %s)", r.Unreplicated)
 	}
+	if len(r.GroupsWithoutOffsets) > 0 {
+		fd.Title, fd.Severity = "The flow is stopped, and has left groups without an offset", finding.Warning
+		fd.Cause += fmt.Sprintf("; %s has no offset for %s", f.Target, flow.JoinTruncated(r.GroupsWithoutOffsets, 3))
+		fd.Consequence = "Such a group would start on " + f.Target + " according to auto.offset.reset."
+	}
 	if !r.IsAccountedFor {
 		fd.Title, fd.Severity = "The flow is stopped, and may have left records on "+f.Source, finding.Warning
 		fd.Consequence = fmt.Sprintf("Either the flow was stopped on purpose after a failover, or it stopped too "+
 			"early and the groups on %s are missing records.", f.Target)
+		if isMoveSettled(f) {
+			fd.Consequence = "Consumers on " + f.Target + " never receive these records."
+		}
 	}
 	if r.MayRewindGroups {
 		fd.Notice += "; its checkpoint connector is not stopped, and may rewind the groups"
@@ -55,12 +63,16 @@ func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 	if mayHaveHistory(f) {
 		keep.Steps = []repair.Step{repair.CutoverStatusStep(f)}
 	}
+	stranded := f.Retirement.GroupsWithoutOffsets
+	if len(stranded) > 0 {
+		keep.Text, keep.Steps = keep.Text+" "+adviceForStrandedGroups(f), append(keep.Steps, translateSteps(f, stranded)...)
+	}
 	fixes := []repair.Fix{keep}
 	if !f.Retirement.IsAccountedFor {
-		fixes = answersOnProduction(f, nil)
+		fixes = answersOnProduction(f, stranded)
 	}
 	if !f.Retirement.IsAccountedFor && mayHaveHistory(f) { // cutover status has the next steps, such as saving the records
-		fixes[0].Text, fixes[0].Steps = "keep the flow stopped, or old records would arrive after newer ones.", keep.Steps
+		fixes[0].Text, fixes[0].Steps = keepStoppedAdvice(f), keep.Steps
 	}
 	if f.Retirement.MayRewindGroups {
 		fixes[0].Text += " Stop its checkpoint connector, or add the groups to groups.exclude."

@@ -66,7 +66,7 @@ func (p stoppedWithSource) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	return []repair.Fix{{
 		Mode: mm2.ModeKafka, If: gate.ProductionStillOn(f.Source),
-		Text: "start MirrorMaker 2 once " + f.Source + " is reachable.", Effects: repair.OnFlow(gate.Start, f),
+		Text: "Start MirrorMaker 2 once " + f.Source + " is reachable.", Effects: repair.OnFlow(gate.Start, f),
 	}}
 }
 
