@@ -121,7 +121,7 @@ func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCom
 	case mm2.ModeMSKConnect:
 		return finding.SuggestedCommand{
 			Cluster: f.Target,
-			LookFor: "snapshot.ConnectorState",
+			LookFor: "connectorState",
 			Command: MSKConnectorCommand(f, "describe-connector", connector),
 		}
 	}

@@ -61,8 +61,8 @@ func (d mskConnect) describe(connector, query string) string {
 func (d mskConnect) hasState(connector string, state snapshot.ConnectorState) condition {
 	return condition{
 		Goal:      d.ConnectorName(connector) + " is " + string(state),
-		Test:      outputIs(d.describe(connector, "snapshot.ConnectorState"), string(state)),
-		Found:     d.describe(connector, "snapshot.ConnectorState"),
+		Test:      outputIs(d.describe(connector, "connectorState"), string(state)),
+		Found:     d.describe(connector, "connectorState"),
 		Failure:   d.ConnectorName(connector) + " is not " + string(state) + "; its stateDescription has the reason",
 		Obstacles: []condition{d.hasFailed(connector)},
 	}
@@ -71,7 +71,7 @@ func (d mskConnect) hasState(connector string, state snapshot.ConnectorState) co
 func (d mskConnect) hasFailed(connector string) condition {
 	return condition{
 		Goal:    d.ConnectorName(connector) + " has failed",
-		Test:    outputIs(d.describe(connector, "snapshot.ConnectorState"), string(snapshot.Failed)),
+		Test:    outputIs(d.describe(connector, "connectorState"), string(snapshot.Failed)),
 		Failure: d.ConnectorName(connector) + " has FAILED; its stateDescription has the reason",
 	}
 }
@@ -124,7 +124,7 @@ func (d mskConnect) updateCommand(connector, patch string) shell.Statement {
 		Goal: d.ConnectorName(connector) + " runs with these settings",
 		Test: "{ " + d.hasState(connector, snapshot.Running).Test + " && " + read + " | jq -en " +
 			finding.ShellQuote("input | . == ("+mergeProgram(patch)+")") + " >/dev/null; }",
-		Found:     d.describe(connector, "snapshot.ConnectorState"),
+		Found:     d.describe(connector, "connectorState"),
 		Failure:   d.ConnectorName(connector) + " is not running with these settings; see list-connector-operations",
 		Obstacles: []condition{d.hasFailed(connector)},
 	}
@@ -200,8 +200,8 @@ func (d mskConnect) stopped(connectors []string) (conditions []condition) {
 func (d mskConnect) isDeleted(connector string) condition {
 	return condition{
 		Goal:    d.ConnectorName(connector) + " is deleted",
-		Test:    "{ state=$(" + mskFieldCommand(d.Flow, connector, "snapshot.ConnectorState") + `) && [ -z "$state" ]; }`,
-		Found:   mskFieldCommand(d.Flow, connector, "snapshot.ConnectorState"),
+		Test:    "{ state=$(" + mskFieldCommand(d.Flow, connector, "connectorState") + `) && [ -z "$state" ]; }`,
+		Found:   mskFieldCommand(d.Flow, connector, "connectorState"),
 		Failure: d.ConnectorName(connector) + " still exists",
 	}
 }
