@@ -16,10 +16,11 @@ import (
 // This file words the summary of flows that are no ordinary standby. The verdict would promise too much without that.
 
 // unjudgedOffsets says why no group is expected to resume along a flow whose records are all that is judged. It returns "" for
-// any other flow, and for a return flow, whose groups still show whether their records arrive.
+// any other flow, and for an undeclared return flow, whose groups still show whether their records arrive.
 func (e *engine) unjudgedOffsets(f *flow.Flow, r *finding.Report) (why string) {
 	hasGroup := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
-	if hasGroup || f.Retirement != nil || residence.IsReturnFlow(f) || f.Model.IsForMove || !e.isWhole {
+	isUndeclaredReturn := residence.IsReturnFlow(f) && residence.PurposeOf(f).NoOffsetsBy != mm2.ByDeclaration
+	if hasGroup || f.Retirement != nil || isUndeclaredReturn || f.Model.IsForMove || !e.isWhole {
 		return ""
 	}
 	switch p := residence.PurposeOf(f); {
@@ -63,7 +64,7 @@ func nameFlowPurposes(model *flow.Model, r *finding.Report) {
 		switch info := &r.Flows[i]; {
 		case f.Retirement != nil, isLeftInOrder(f):
 			notes = append(notes, f.Name()+" is stopped")
-		case residence.IsReturnFlow(f):
+		case residence.IsReturnFlow(f) && info.Records == nil:
 			notes = append(notes, f.Name()+" "+outcome.SyncsNoOffsets)
 		case info.Records != nil && len(model.Flows) == 1:
 			setSummaryText(s, describeArrival(info), "; ", info.Records.Detail())
