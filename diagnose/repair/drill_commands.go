@@ -21,6 +21,19 @@ func ConfirmMoveCommand(f *flow.Flow, wave string) string {
 	return waveCommand(f, wave, f.Moves.Dir, "--accept real-move")
 }
 
+// RecordFailoverStep adds a failover that was made without cutover to the history.
+func RecordFailoverStep(f *flow.Flow) ManualStep {
+	dir := ""
+	if f.Moves != nil {
+		dir = f.Moves.Dir
+	}
+	return ManualStep{
+		Text:    "record the failover; this changes no offset, and leads to the way back",
+		Command: waveCommand(f, "failover", dir, "--flow "+finding.ShellQuote(f.Source+":"+f.Target)+" --accept already-moved"),
+		Undo:    finding.UndoNotNeeded,
+	}
+}
+
 func waveCommand(f *flow.Flow, wave, dir, flags string) string {
 	words := []string{"cutover run", finding.ShellQuote(wave), MM2DoctorInputArgs(f)}
 	if dir != "" {

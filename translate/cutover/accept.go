@@ -32,6 +32,7 @@ const (
 	AcceptStartAtEnd   = "start-at-end"   // a partition without a commit starts after its present records
 	AcceptKeepOffsets  = "keep-offsets"   // the groups have consumed up to their offsets on the target
 	AcceptResumed      = "resumed"        // do not wait for groups that cannot be seen running on the target
+	AcceptAlreadyMoved = "already-moved"  // the groups have failed over without cutover
 	AcceptRealMove     = "real-move"      // the groups' last move was no drill
 	AcceptWasDrill     = "was-drill"      // it was one: only test consumers have run on its target
 	AcceptReplayed     = "replayed"       // the records that a failback has passed were produced again
@@ -43,7 +44,7 @@ var namedObstacles = []string{
 	SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords, UnknownReplication, CommitDenied,
 	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
 	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
-	SyncTowardsHome, TestOutput, AcceptRealMove, AcceptWasDrill,
+	SyncTowardsHome, TestOutput, AcceptAlreadyMoved, AcceptRealMove, AcceptWasDrill,
 	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay,
 }
 

@@ -103,6 +103,9 @@ func (r *route) failoverAfter(err error) string {
 
 // withFailoverAdvice adds the command line of a failover to an error that says that the source could not be read.
 func (r *route) withFailoverAdvice(err error) error {
+	if r.failoverAfter(err) != "" && slices.Contains(r.Accept, AcceptAlreadyMoved) {
+		return problem.Errorf(problem.Incomplete, "%w; record the failover once that cluster is back", err)
+	}
 	if command := r.failoverAfter(err); command != "" {
 		return problem.Errorf(problem.Incomplete, "%w; if it is lost for good, fail over: %s", err, command)
 	}

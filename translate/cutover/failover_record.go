@@ -14,6 +14,16 @@ import (
 // the state file and, if topics have the same name on both clusters, the target's log end offsets in all replicated
 // topics. Records below those offsets were replicated; the later ones are new, and must be replicated back.
 func (r *runner) saveFailoverRecord(ctx context.Context) error {
+	var ends map[string][]int64
+	if f := r.forwardFlow(); f != nil && f.EffectiveReplicationPolicy().KeepsNames() {
+		reading, cancel := context.WithTimeout(ctx, otherEndsTimeout)
+		defer cancel()
+		ends, _, _ = r.to.logEnds(reading, r.replicatedTopics()) // without them, a topic returns from its start
+	}
+	return r.storeFailoverRecord(ends)
+}
+
+func (r *runner) storeFailoverRecord(ends map[string][]int64) error {
 	record := &statefile.State{
 		Tool:      r.Planning.Tool.Name + " " + r.Planning.Tool.Version,
 		Flow:      r.direction().String(),
@@ -23,22 +33,10 @@ func (r *runner) saveFailoverRecord(ctx context.Context) error {
 	if r.State != nil {
 		record.Deployment = r.State.Deployment
 	}
-
-	if f := r.forwardFlow(); f != nil && f.EffectiveReplicationPolicy().KeepsNames() {
-		reading, cancel := context.WithTimeout(ctx, otherEndsTimeout)
-		defer cancel()
-		ends, _, _ := r.to.logEnds(reading, r.replicatedTopics()) // without them, a topic returns from its start
-		for _, topic := range slices.Sorted(maps.Keys(ends)) {
-			for id, end := range ends[topic] {
-				record.LogEnds = append(record.LogEnds,
-					statefile.LogEnds{
-						Topic:     topic,
-						Partition: int32(id),
-						Source:    kafka.NoOffset,
-						Target:    end,
-						Time:      record.WrittenAt,
-					})
-			}
+	for _, topic := range slices.Sorted(maps.Keys(ends)) {
+		for id, end := range ends[topic] {
+			record.LogEnds = append(record.LogEnds,
+				statefile.LogEnds{Topic: topic, Partition: int32(id), Source: kafka.NoOffset, Target: end, Time: record.WrittenAt})
 		}
 	}
 	return r.Store.SaveFailoverRecord(r.wave, record)

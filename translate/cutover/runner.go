@@ -104,6 +104,9 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 	if r.Drill != NoDrill {
 		return r.runDrill(ctx, waiting)
 	}
+	if slices.Contains(r.Accept, AcceptAlreadyMoved) {
+		return r.recordEarlierFailover(waiting)
+	}
 	if isDone, err := r.findNextMove(waiting); isDone || err != nil {
 		return err
 	}

@@ -38,6 +38,9 @@ type Move struct {
 	UsesReturnFlow bool `json:"usesReturnFlow,omitempty"`
 	// MayMissEarlyWrites is set if producers may have written to the target before its log end offsets were recorded.
 	MayMissEarlyWrites bool `json:"mayMissEarlyWrites,omitempty"`
+	// IsRecordedLater is set if the groups had failed over without cutover. The times are those of the recording, and no offset
+	// was set. It is informational.
+	IsRecordedLater bool `json:"recordedLater,omitempty"`
 	// StateFile is the path that was given with --state. It is informational: printed commands suggest it.
 	StateFile string `json:"stateFile,omitempty"`
 	// Streams are the Kafka Streams applications among the groups, as the check found them.

@@ -62,6 +62,7 @@ offsets, and tells you to start the consumers. It watches them resume, compares 
 If it is interrupted or killed, the same command goes on. --reverse moves the wave back, and writes a script for the flow
 that this needs. --source-lost is an unplanned failover; with --reverse, the groups' new cluster is the lost one.
 --drill is a test on the standby, while production and MirrorMaker 2 go on. --drill --reverse ends it.
+--accept already-moved records a failover that you made without cutover, so that cutover status shows the way back.
 
 Exit code 0 means moved (with --no-wait: offsets set), 1 moved with a warning, 3 a cluster could not be read or the
 deadline passed, 4 refused with nothing written, and 5 partly written, or interrupted after the write.`,
@@ -110,6 +111,9 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 		return problem.Usagef("--consumers-only leaves the producers on the source, which --source-lost says is gone; omit one of them")
 	case o.ConsumersOnly && o.Drill:
 		return problem.Usagef("a drill moves neither consumers nor producers; omit --consumers-only")
+	case o.accepts(cutover.AcceptAlreadyMoved) && (o.Reverse || o.SourceLost || o.Drill || o.ConsumersOnly || len(accepted) > 1):
+		return problem.Usagef("--accept already-moved only records an earlier failover, and reads both clusters; omit --reverse, " +
+			"--source-lost, --drill, --consumers-only and any other --accept")
 	case o.accepts(cutover.AcceptRealMove) && o.accepts(cutover.AcceptWasDrill):
 		return problem.Usagef("--accept: a move was either real or a drill; omit real-move or was-drill")
 	case o.accepts(cutover.AcceptReplayed) && o.accepts(cutover.AcceptNoReplay):

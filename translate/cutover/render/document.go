@@ -86,6 +86,9 @@ func originFields(m *history.Move) []layout.Field {
 		fields = append(fields, layout.Field{Label: "run by",
 			Text: fmt.Sprintf("%s at %s, with %s %s", run.Operator, formatTime(run.Time), run.Tool.Name, run.Tool.Version)})
 	}
+	if m.IsRecordedLater {
+		return append(fields, layout.Field{Label: "offsets", Text: "none were set; " + recordedLaterText + "."})
+	}
 	if m.IsWritten() && !m.IsProducersOnly() {
 		fields = append(fields, layout.Field{Label: "offsets", Text: fmt.Sprintf(
 			"%s written and read back, %s %s; %s. The counts come from plan %s; "+

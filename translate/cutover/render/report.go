@@ -88,11 +88,16 @@ func headlineOf(w *history.Wave) (word string, style term.Style, text string) {
 	return word, style, fmt.Sprintf("wave %s: %s %s from %q to %q", w.Name, groups, verb, m.From.Alias, m.To.Alias)
 }
 
+const recordedLaterText = "this was recorded afterwards, so its duplicates and skipped records are unknown"
+
 // describeResult gives the counts of a wave's last move, and what any of its moves has found wrong.
 func describeResult(w *history.Wave) string {
 	m := w.LastMove()
 	counts := describeCounts(m.Offsets)
-	if m.IsProducersOnly() {
+	switch {
+	case m.IsRecordedLater:
+		counts = recordedLaterText
+	case m.IsProducersOnly():
 		counts = "no offset had to be set"
 	}
 	if slices.ContainsFunc(m.Incidents, history.Incident.MayRaiseCounts) {

@@ -152,7 +152,8 @@ func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
 	if slices.ContainsFunc(s.Groups, hasMovedWithoutWave) {
 		note("Some groups are on the target without a recorded move (wave), " +
 			"so nothing is known about their offsets. If their move was recorded in another directory, copy its " +
-			"files into " + s.Dir + ".")
+			"files into " + s.Dir + ". If they have failed over without cutover, record that for the way back: repeat this command " +
+			"with `run " + history.FailoverWave + " --accept " + cutover.AcceptAlreadyMoved + "` in place of `status`.")
 	}
 
 	if slices.ContainsFunc(s.Groups, mayBeInDrill) {

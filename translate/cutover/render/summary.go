@@ -55,6 +55,12 @@ func (c *Checklist) newsFields(m *history.Move) []layout.Field {
 }
 
 func (c *Checklist) newMeasurements(m *history.Move, _ Options) (fields []layout.Field) {
+	if m.IsRecordedLater {
+		for _, note := range m.Notes {
+			fields = append(fields, layout.Field{Label: "note", Text: note})
+		}
+		return fields
+	}
 	if !c.hasShownPlan && mayLeaveRecords(m.Offsets) {
 		fields = append(fields, rpoField(m, c.Options))
 	}
@@ -100,6 +106,9 @@ func (r *Report) closingFields(w *history.Wave, reasons string) []layout.Field {
 func (r *Report) closingFieldsOfFailover(w *history.Wave, next, wayBack layout.Field) (fields []layout.Field) {
 	m := w.LastMove()
 	text := fmt.Sprintf("When %q returns, run this before you start MirrorMaker 2. It shows how to save the lost records", m.From.Alias)
+	if m.IsRecordedLater {
+		text = "Run this before you start MirrorMaker 2. It shows how to save the lost records"
+	}
 	if history.HasReturnedToOrigin(w, r.AllWaves) {
 		fields = append(fields, wayBack)
 	} else {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -26,8 +27,8 @@ func isStoppedAfterDeparture(f *flow.Flow) bool {
 	if d == nil || hasOtherCause || f.Model.IsForMove {
 		return false
 	}
-	// A mere sign of a stop also arises from transaction markers, so a test consumer is not enough beside it.
-	return status.IsCertainlyStopped() || status.IsProcessMissing() || status.SignOfStop() != "" && d.HasOwnRecords
+	// A sign of a stop also arises from a restart or from transaction markers, so a test consumer is not enough beside it.
+	return status.IsCertainlyStopped() || status.MayBeStopped() && d.HasOwnRecords
 }
 
 // flowBeingLeft is a stopped flow whose groups, or some of them, consume on the target, although no move is recorded.
@@ -182,30 +183,27 @@ func keepStoppedAdvice(f *flow.Flow) string {
 	return "Keep " + f.Name() + " stopped, or old records would arrive after newer ones."
 }
 
+// stayOnTargetFix ends with the record of the failover, since cutover status then has the export of the lost records and the way back.
 func stayOnTargetFix(f *flow.Flow, stranded []string) repair.Fix {
-	fix := repair.Fix{Mode: mm2.ModeKafka, If: gate.ProductionMovedTo(f.Target), Text: keepStoppedAdvice(f)}
-	switch declare := fmt.Sprintf("`homes: {\"*\": %s}` in .mm2doctor.yaml.", f.Target); {
-	case f.Retirement != nil:
-	case len(stranded) > 0:
-		fix.Text += " Once all groups have their offsets, put " + declare
-	default:
-		fix.Text += " Put " + declare
+	fix := repair.Fix{Mode: mm2.ModeKafka, If: gate.ProductionMovedTo(f.Target), Text: keepStoppedAdvice(f), Steps: translateSteps(f, stranded)}
+	switch {
+	case f.Retirement == nil:
+		fix.Text += fmt.Sprintf(" If it will never move back, put `homes: {\"*\": %s}` in .mm2doctor.yaml instead of recording the failover.", f.Target)
+	case isMoveSettled(f):
+		fix.Text += " To move back, see mm2doctor explain way-back."
+		fix.Steps = append(fix.Steps, exportStep(f))
+		return fix
 	}
-	fix.Text += " To move back, see mm2doctor explain way-back."
-	if !unreplicatedOf(f).IsZeroCount() {
-		fix.Steps = []repair.Step{repair.ManualStep{
-			Text: "save the records that never reached " + f.Target + ", unless you have done so",
-			Command: repair.MM2DoctorCommand("compare", repair.MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source+":"+f.Target),
-				"--export lost.jsonl"),
-		}}
-	}
-	fix.Steps = append(fix.Steps, translateSteps(f, stranded)...)
+	fix.Steps = append(fix.Steps, repair.RecordFailoverStep(f))
 	return fix
 }
 
-func unreplicatedOf(f *flow.Flow) *finding.CountRange {
-	if f.Retirement != nil {
-		return f.Retirement.Unreplicated
+// exportStep dates the file, because an export replaces it, and it may be all that is left of an earlier failover's records.
+func exportStep(f *flow.Flow) repair.Step {
+	file := "lost-" + time.UnixMilli(f.Model.Snap.TakenAt).UTC().Format("20060102T150405Z") + ".jsonl"
+	return repair.ManualStep{
+		Text: "save the records that never reached " + f.Target + ", unless you have done so",
+		Command: repair.MM2DoctorCommand("compare", repair.MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source+":"+f.Target),
+			"--accept target-only --export", file),
 	}
-	return residence.DepartureOf(f).Unreplicated
 }

@@ -71,7 +71,7 @@ func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 	if !f.Retirement.IsAccountedFor {
 		fixes = answersOnProduction(f, stranded)
 	}
-	if !f.Retirement.IsAccountedFor && mayHaveHistory(f) { // cutover status has the next steps, such as saving the records
+	if !f.Retirement.IsAccountedFor && f.Moves != nil { // cutover status has the next steps, such as saving the records
 		fixes[0].Text, fixes[0].Steps = keepStoppedAdvice(f), keep.Steps
 	}
 	if f.Retirement.MayRewindGroups {
