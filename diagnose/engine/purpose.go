@@ -49,7 +49,9 @@ var codesOfAwaitedOffsets = []finding.Code{
 // moved from a rewind (KAFKA-19794). The finding about the stopped flow names the groups that have yet to move.
 func hasEndedOffsetSync(f *flow.Flow) bool {
 	haveAllMoved := residence.PurposeOf(f).NoOffsetsBy == mm2.ByClusters
-	return (haveAllMoved || isLeftInOrder(f)) && activity.StatusOf(f).AreCheckpointsAtRest()
+	status := activity.StatusOf(f)
+	isStoppedForDeparture := residence.DepartureOf(f) != nil && status.IsSwitchedOff() && !f.Model.IsForMove
+	return (haveAllMoved || isStoppedForDeparture) && status.AreCheckpointsAtRest()
 }
 
 func isLeftInOrder(f *flow.Flow) bool {

@@ -88,6 +88,7 @@ func (s leftFlow) commitBetweenSnapshots() {
 func TestFlowThatIsBeingLeft(t *testing.T) {
 	const minute, source, checkpoint = 60_000, flow.SourceConnectorClass, flow.CheckpointConnectorClass
 	const unasked = gate.Unconditional
+	isWronglyMoved := func(g finding.GroupOutcome) bool { return g.Group == "old-report" && g.Moved }
 	for name, tc := range map[string]struct {
 		change  func(leftFlow)
 		purpose string
@@ -190,6 +191,9 @@ func TestFlowThatIsBeingLeft(t *testing.T) {
 			answers := lead.Fixes[0].OnlyIf
 			if tc.answer == unasked && len(answers) > 0 || tc.answer != unasked && (!answers.Has(tc.answer) || len(lead.Fixes) != 2) {
 				t.Errorf("the fixes are %+v", lead.Fixes)
+			}
+			if flows.FindingOf(r, "MM2D-208") != nil || slices.ContainsFunc(r.Groups, isWronglyMoved) {
+				t.Errorf("%s; the groups are %+v", flows.IndexSeverities(r), r.Groups)
 			}
 			if !strings.Contains(lead.Consequence, tc.says) {
 				t.Errorf("%q lacks %q", lead.Consequence, tc.says)

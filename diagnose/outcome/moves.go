@@ -67,7 +67,7 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 	}
 	for _, f := range model.Flows {
 		for _, id := range residence.DepartedGroups(f) {
-			if isChecked[id] {
+			if isOnlyDeclared := f.Retirement != nil && slices.Contains(f.Retirement.GroupsWithoutOffsets, id); isChecked[id] || isOnlyDeclared {
 				continue
 			}
 			moved := finding.GroupOutcome{

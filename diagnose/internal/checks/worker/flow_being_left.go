@@ -188,7 +188,7 @@ func stayOnTargetFix(f *flow.Flow, stranded []string) repair.Fix {
 	fix := repair.Fix{Mode: mm2.ModeKafka, If: gate.ProductionMovedTo(f.Target), Text: keepStoppedAdvice(f), Steps: translateSteps(f, stranded)}
 	switch {
 	case f.Retirement == nil:
-		fix.Text += fmt.Sprintf(" If it will never move back, put `homes: {\"*\": %s}` in .mm2doctor.yaml instead of recording the failover.", f.Target)
+		fix.Text += fmt.Sprintf(" If production will never move back, put `homes: {\"*\": %s}` in .mm2doctor.yaml instead of recording the failover.", f.Target)
 	case isMoveSettled(f):
 		fix.Text += " To move back, see mm2doctor explain way-back."
 		fix.Steps = append(fix.Steps, exportStep(f))
