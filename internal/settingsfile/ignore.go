@@ -2,6 +2,7 @@ package settingsfile
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,6 +21,20 @@ type IgnoreEntry struct {
 	Line, Column int
 }
 
+// maxClockSkew is how far the clock of MirrorMaker 2, which dates a gap, may be ahead of this machine's.
+const maxClockSkew = 24 * time.Hour
+
+// RefuseFutureTimes returns an error for an entry whose `before` would accept losses that have yet to happen.
+func (s *Settings) RefuseFutureTimes(now time.Time) error {
+	for _, e := range s.Ignore {
+		if before := time.UnixMilli(e.BeforeMs).UTC(); before.After(now.Add(maxClockSkew)) {
+			why := fmt.Sprintf("before: %s lies in the future, and would accept losses that have yet to happen", before.Format(time.RFC3339))
+			return parser{e.File}.failAt(e.Line, e.Column, why, "use the time that the finding prints, or correct this machine's clock")
+		}
+	}
+	return nil
+}
+
 func (p parser) parseIgnore(s *Settings, n *confdoc.Node) error {
 	if !n.IsKind(confdoc.ListNode) && !n.IsKind(confdoc.NullNode) {
 		return p.fail(n, "ignore is not a list", "begin each entry with a dash")
@@ -29,6 +44,9 @@ func (p parser) parseIgnore(s *Settings, n *confdoc.Node) error {
 			return p.fail(item, "an ignore entry is not a map", "add rules: and reason:")
 		}
 		e := IgnoreEntry{File: p.name, Line: item.Line, Column: item.Column}
+		if i := slices.IndexFunc(item.Fields, func(f confdoc.Field) bool { return f.Key == "before" && f.Duplicate }); i >= 0 {
+			return p.failAt(item.Fields[i].Line, item.Fields[i].Column, `"before" is set twice`, "keep one")
+		}
 		for _, f := range item.EffectiveFields() {
 			text := strings.TrimSpace(f.Value.ScalarText())
 			switch f.Key {

@@ -10,7 +10,7 @@ import (
 
 const purposeExample = "use purpose: records for all flows, or purpose: {a->b: records} for one"
 
-// parsePurposes reads one word for all flows, or a map of flows. It adds to what earlier documents have declared.
+// parsePurposes reads one word for all flows, or a map of flows. It adds to what other keys and documents have declared.
 func (p parser) parsePurposes(s *Settings, f confdoc.Field) error {
 	if s.Purposes == nil {
 		s.Purposes = mm2.DeclaredPurposes{}
@@ -22,7 +22,7 @@ func (p parser) parsePurposes(s *Settings, f confdoc.Field) error {
 	default:
 		return p.failAt(f.Line, f.Column, "purpose is neither a word nor a map of flows", purposeExample)
 	}
-	for _, entry := range f.Value.EffectiveFields() {
+	for _, entry := range f.Value.Fields {
 		flow, isFlow := flowNamedBy(entry.Key)
 		if !isFlow {
 			return p.failAt(entry.Line, entry.Column, fmt.Sprintf("%q is not the name of a flow", entry.Key), purposeExample)
@@ -49,6 +49,9 @@ func flowNamedBy(key string) (name string, isFlow bool) {
 
 func (p parser) declarePurpose(s *Settings, flow string, f confdoc.Field) error {
 	word := strings.TrimSpace(f.Value.ScalarText())
+	if word == "" {
+		return p.failAt(f.Line, f.Column, fmt.Sprintf("%q has no purpose", f.Key), "write a colon, a space and one word, as in {a->b: records}")
+	}
 	for _, kind := range []mm2.PurposeKind{mm2.RecordsOnly, mm2.Standby} {
 		if !strings.EqualFold(word, kind.String()) {
 			continue

@@ -11,11 +11,12 @@ import (
 
 func TestPurposeIsRead(t *testing.T) {
 	for text, want := range map[string]mm2.DeclaredPurposes{
-		"purpose: records\n":                                {"*": mm2.RecordsOnly},
-		"purpose: Records\r\n":                              {"*": mm2.RecordsOnly},
-		"purpose: {a->b: records}\n":                        {"a->b": mm2.RecordsOnly},
-		"purpose:\n  a -> b: records\n  'a:c': standby\n":   {"a->b": mm2.RecordsOnly, "a->c": mm2.Standby},
-		"purpose: records\n---\npurpose: {a->b: standby}\n": {"*": mm2.RecordsOnly, "a->b": mm2.Standby},
+		"purpose: records\n":                                 {"*": mm2.RecordsOnly},
+		"purpose: Records\r\n":                               {"*": mm2.RecordsOnly},
+		"purpose: {a->b: records}\npurpose: {a->c: records}": {"a->b": mm2.RecordsOnly, "a->c": mm2.RecordsOnly},
+		"purpose: {a->b: records}\n":                         {"a->b": mm2.RecordsOnly},
+		"purpose:\n  a -> b: records\n  'a:c': standby\n":    {"a->b": mm2.RecordsOnly, "a->c": mm2.Standby},
+		"purpose: records\n---\npurpose: {a->b: standby}\n":  {"*": mm2.RecordsOnly, "a->b": mm2.Standby},
 	} {
 		if s, err := Parse("s.yaml", []byte(text)); err != nil || !maps.Equal(s.Purposes, want) {
 			t.Errorf("%q: %+v, %v", text, s, err)
@@ -32,6 +33,9 @@ func TestInvalidPurposeIsRefused(t *testing.T) {
 		"purpose: [records]\n":                     "neither a word nor a map",
 		"purpose:\n":                               "neither a word nor a map",
 		"purpose: {a->b: records, 'a:b': standby}": "has two purposes",
+		"purpose: {a->b: records, a->b: standby}":  "has two purposes",
+		"purpose: standby\npurpose: records\n":     "has two purposes",
+		"purpose: {a->b:records}\n":                `"a->b:records" has no purpose`,
 		"purposes: records\n":                      "did you mean purpose?",
 	} {
 		if _, err := Parse("s.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {

@@ -4,6 +4,7 @@ package settingsfile
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -25,7 +26,7 @@ type Settings struct {
 	Purposes          mm2.DeclaredPurposes
 	StateFile         string // relative to the directory of File; empty if unset
 	Deployment        Deployment
-	// Warnings describes content of the `expect` section that was ignored. For backward compatibility, that is not an error.
+	// Warnings describes content that was ignored, such as of the `expect` section. For backward compatibility, that is not an error.
 	Warnings []string
 }
 
@@ -81,11 +82,42 @@ func Parse(name string, b []byte) (*Settings, error) {
 				return nil, err
 			}
 		}
+		if err := p.mergeRepeatedKeys(s, d.Root); err != nil {
+			return nil, err
+		}
 	}
 	if err := p.checkDeployment(s.Deployment); err != nil {
 		return nil, err
 	}
 	return s, nil
+}
+
+// mergeRepeatedKeys adds what a later key of the same name would replace. Reports print these keys whole, to be pasted, so
+// a file may well have several. The later homes keep their precedence.
+func (p parser) mergeRepeatedKeys(s *Settings, root *confdoc.Node) error {
+	for _, f := range slices.Backward(root.Fields) {
+		if !f.Duplicate {
+			continue
+		}
+		var earlier Settings
+		var err error
+		switch f.Key {
+		case "purpose":
+			if err := p.parsePurposes(s, f); err != nil {
+				return err
+			}
+		case "ignore":
+			err = p.parseIgnore(&earlier, f.Value)
+		case "homes":
+			err = p.parseHomes(&earlier, f.Value)
+		}
+		if err != nil { // for backward compatibility, a mistake under the earlier key is no error
+			s.Warnings = append(s.Warnings, fmt.Sprintf("%s:%d: this %s has no effect: %v", p.name, f.Line, f.Key, err))
+			continue
+		}
+		s.Ignore, s.Homes = append(s.Ignore, earlier.Ignore...), append(s.Homes, earlier.Homes...)
+	}
+	return nil
 }
 
 func adviceForUnknownKey(typed string) string {
@@ -160,6 +192,16 @@ func (p parser) fail(n *confdoc.Node, why, next string) error {
 }
 
 func (p parser) failAt(line, column int, why, next string) error {
-	return &confdoc.SyntaxError{File: p.name, Line: line, Column: column, Summary: "invalid settings", Reason: why,
+	return &confdoc.SyntaxError{File: p.name, Line: line, Column: column, Summary: "invalid settings", Reason: shorten(why),
 		Fix: next}
+}
+
+// shorten removes the middle of a reason that quotes a huge value.
+func shorten(why string) string {
+	const kept = 100 // at each end
+	runes := []rune(why)
+	if len(runes) <= 3*kept {
+		return why
+	}
+	return string(runes[:kept]) + "..." + string(runes[len(runes)-kept:])
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
@@ -31,6 +32,9 @@ func ReadSettings(given string) (*settingsfile.Settings, error) {
 	switch {
 	case err == nil:
 		s, err := settingsfile.Parse(name, b)
+		if err == nil {
+			err = s.RefuseFutureTimes(time.Now())
+		}
 		if err != nil {
 			return nil, problem.Usagef("%v", err)
 		}
