@@ -11,7 +11,7 @@ import (
 type Gap struct {
 	Hole
 	Missing Count
-	// IsAtEnd is set if no offset sync follows it yet.
+	// IsAtEnd is set if no offset sync follows it yet. It may then still grow, and its Time is 0.
 	IsAtEnd bool
 }
 
@@ -59,24 +59,30 @@ func FindGaps(e Evidence) (gaps Gaps) {
 			continue
 		}
 		gap := Gap{Hole: h, Missing: missing, IsAtEnd: h.Target.End == e.Target.End}
-		gap.Time = timeOf(h, e.Tracked, synced)
+		if gap.Time = 0; !gap.IsAtEnd {
+			gap.Time = timeOf(h, e.Tracked, synced)
+		}
 		gaps.Lost = append(gaps.Lost, gap)
 	}
 	return gaps
 }
 
-// timeOf dates a hole by the offset sync that ends it. Failing that, it takes the next one that is known, or the last.
+// timeOf dates a hole by the offset sync that ends it, or else by the next one that is known. Without one, it returns 0:
+// a date that is too early would let the acceptance of an older gap cover this one.
 func timeOf(h Hole, tracked []Hole, syncs []syncstore.Sync) (ms int64) {
 	if i := slices.IndexFunc(tracked, func(t Hole) bool { return t.end() == h.end() }); i >= 0 && tracked[i].Time > 0 {
 		return tracked[i].Time
 	}
 	for _, s := range syncs {
 		if ms = max(ms, s.Time); s.Time > 0 && s.Downstream >= h.Target.End {
-			break
+			return ms
 		}
 	}
-	return ms
+	return 0
 }
+
+// ReachEnd reports whether the newest gap is at the end of the log.
+func (g Gaps) ReachEnd() bool { return len(g.Lost) > 0 && g.Lost[len(g.Lost)-1].IsAtEnd }
 
 // Missing counts the records of all gaps.
 func (g Gaps) Missing() (sum Count) {

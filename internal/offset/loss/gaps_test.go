@@ -57,3 +57,18 @@ func TestGapKeepsItsDateWithoutItsOffsetSync(t *testing.T) {
 		t.Errorf("got %+v, want one gap at time 20", lost)
 	}
 }
+
+// A date that is too early would let the acceptance of an older gap cover this one.
+func TestGapIsNotDatedByAnEarlierOffsetSync(t *testing.T) {
+	early := []syncstore.Sync{{Time: 1}, {Upstream: 299, Downstream: 299, Time: 10}}
+	for name, last := range map[string]syncstore.Sync{
+		"at the end":             {Upstream: evidenceOf(NoExcuse).Target.End + 400, Downstream: evidenceOf(NoExcuse).Target.End},
+		"before an undated sync": {Upstream: 700, Downstream: 300},
+	} {
+		e := evidenceOf(NoExcuse)
+		e.Syncs = append(early[:2:2], last)
+		if lost := FindGaps(e).Lost; len(lost) != 1 || lost[0].Time != 0 {
+			t.Errorf("%s: got %+v, want one gap without a time", name, lost)
+		}
+	}
+}

@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 )
@@ -71,20 +70,12 @@ func (p partitionGap) sourceStart() int64 { return p.row.SourcePartition().OrZer
 
 func (p partitionGap) isOnSource() bool { return p.sourceStart() < p.newest.Source.End }
 
-// occurredMs is 0 while the gap may still grow, so that it cannot be accepted yet.
-func (p partitionGap) occurredMs() int64 {
-	if p.newest.IsAtEnd && activity.Progress(p.row).Records > 0 {
-		return 0
-	}
-	return p.newest.Time
-}
-
 func (p partitionGap) Finding() *finding.Finding {
 	row, f, gap := p.row, p.row.Flow, p.newest
 	total := gapTotalCache.PerFlow(f, sumGaps)
 	fd := &finding.Finding{
 		Kind:       check.KindGap,
-		OccurredMs: p.occurredMs(),
+		OccurredMs: gap.Time,
 		Title:      fmt.Sprintf("Replication to %s has lost %s", f.Target, finding.CountOf(total.missing).WithNoun("record")),
 		Cause: fmt.Sprintf("%s-%d on %s lacks %s of %s-%d, between source offsets %d and %d. %s", row.TargetTopicName, row.Part, f.Target,
 			finding.CountOf(gap.Missing).WithNoun("record"), row.Topic, row.Part, gap.Source.Start, gap.Source.End, p.describeCause()),
@@ -147,10 +138,12 @@ func (p partitionGap) Fixes(m check.MergedFinding) []repair.Fix {
 func acceptanceAdvice(f *flow.Flow, gaps []partitionGap) string {
 	var newestMs int64
 	for _, gap := range gaps {
-		if gap.occurredMs() == 0 {
-			return "The loss may grow until replication resumes. Then run diagnose again to see how to accept it."
+		if gap.newest.Time == 0 {
+			return fmt.Sprintf("The gap in %s-%d may still grow, and cannot be accepted until a later record has arrived there. "+
+				"Then run diagnose again to see how to accept it. If %[1]s gets no more records, take it out of the flow's `topics`.",
+				gap.row.Topic, gap.row.Part)
 		}
-		newestMs = max(newestMs, gap.occurredMs())
+		newestMs = max(newestMs, gap.newest.Time)
 	}
 	before := time.UnixMilli(newestMs).UTC().Truncate(time.Second).Add(time.Second).Format(time.RFC3339)
 	return fmt.Sprintf("To accept this loss, but no later one, add this entry to the ignore list of .mm2doctor.yaml: "+
