@@ -141,10 +141,13 @@ func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
 func describeReplication(r *finding.Report) {
 	for _, f := range r.Flows {
 		i := slices.IndexFunc(r.Stages, func(s finding.StageStatus) bool { return s.Flow == f.Name && s.Stage == finding.StageReplication })
-		if f.Records == nil || i < 0 || r.Stages[i].Status != "ok" {
+		if f.Records == nil || i < 0 {
 			continue
 		}
 		stage := &r.Stages[i]
+		if isOpen := stage.Status == "unknown" && f.MayLackRecords(); stage.Status != "ok" && !isOpen {
+			continue
+		}
 		stage.Label = ""
 		stage.SetCounts("", finding.CountWithNoun(f.Records.Topics, "replicated topic"))
 		if f.MayLackRecords() {

@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -29,6 +30,9 @@ func RecordsOf(f *flow.Flow, topics []flow.NamePattern) finding.RecordArrival {
 		sum := finding.SumLag(lags)
 		a.LagRecords, a.LagAgeMs = sum.Records, sum.AgeMs
 	}
+	if !f.SelectedByFlag.Groups {
+		a.WithheldTopics = slices.DeleteFunc(f.WithheldTopics(), func(name string) bool { return len(topics) > 0 && !flow.AnyMatch(topics, name) })
+	}
 	slices.SortFunc(a.NotCounted, func(x, y finding.NotCounted) int {
 		return cmp.Or(cmp.Compare(y.Offsets, x.Offsets), strings.Compare(string(x.Reason), string(y.Reason)))
 	})
@@ -38,14 +42,12 @@ func RecordsOf(f *flow.Flow, topics []flow.NamePattern) finding.RecordArrival {
 
 func addPartition(a *finding.RecordArrival, row flow.GroupPartition) {
 	a.Partitions++
-	switch progress := activity.Progress(row); progress.State {
-	case lag.Stalled:
+	switch state, why := arrivalIn(row); state {
+	case finding.ArrivalStalled:
 		a.StalledPartitions++
-	case lag.Unknown:
+	case finding.ArrivalUnknown:
 		a.UnknownPartitions++
-		if a.Why == "" && progress.NextUnknown != nil {
-			a.Why = progress.NextUnknown.String()
-		}
+		a.Why = cmp.Or(a.Why, why)
 	}
 	gaps := GapsOf(row)
 	if missing := gaps.Missing(); missing.Min > 0 {
@@ -60,6 +62,37 @@ func addPartition(a *finding.RecordArrival, row flow.GroupPartition) {
 			a.NotCounted = append(a.NotCounted, n)
 		}
 	}
+}
+
+// arrivalIn judges one partition. It asks for more than replication lag does, which also counts a partition as caught up
+// if its records were dropped, and as advancing if the connector has had no time for it.
+func arrivalIn(row flow.GroupPartition) (_ finding.ArrivalState, why string) {
+	progress := activity.Progress(row)
+	isTargetMissing := row.TargetPartition().Absent()
+	mayBeUndiscovered := isTargetMissing && minAgeMs(row) < row.Flow.TopicDiscoveryDeadlineMs()
+	hasNothingArrived := progress.Records > 0 && (isTargetMissing || row.TargetEnd().ValueOr(-1) == 0)
+	switch {
+	case progress.State == lag.Stalled && !mayBeUndiscovered:
+		return finding.ArrivalStalled, ""
+	case progress.State == lag.Unknown && progress.NextUnknown != nil:
+		return finding.ArrivalUnknown, progress.NextUnknown.String()
+	case hasNothingArrived:
+		return finding.ArrivalUnknown, fmt.Sprintf("no record of %s-%d has arrived yet", row.Topic, row.Part)
+	case progress.State == lag.Unknown, progress.State == lag.Stalled:
+		return finding.ArrivalUnknown, ""
+	case GapsOf(row).ReachEnd():
+		return finding.ArrivalUnknown, fmt.Sprintf("no record is known to have arrived after the gap in %s-%d", row.Topic, row.Part)
+	}
+	return finding.ArrivalSeen, ""
+}
+
+// minAgeMs returns how long the source partition is known to have had records.
+func minAgeMs(row flow.GroupPartition) int64 {
+	ageMs := activity.Progress(row).AgeMs.OrZero()
+	if firstMs := row.SourcePartition().OrZero().FirstRecordTime.OrZero(); firstMs > 0 {
+		return max(ageMs, row.Flow.Model.SnapshotEndMs-firstMs)
+	}
+	return ageMs
 }
 
 // arrivalState takes the counts of all partitions, with the reason of the first unknown one.

@@ -27,9 +27,14 @@ func judgeGaps(row flow.GroupPartition) *PartitionGaps {
 	if row.TargetEnd().OrZero() == 0 { // what has never arrived is replication lag
 		return g
 	}
+	if row.Flow.MayHaveSyncsOfOldTopic(row.Topic) || row.Recreation().LateStart != nil {
+		g.notCounted = []finding.NotCounted{{Reason: finding.MayBeRecreated, Partitions: 1}}
+	}
 	found, isKnown := offsetbounds.GapsOf(row)
 	if !isKnown {
-		g.notCounted = []finding.NotCounted{{Reason: finding.NoUsableSyncs, Partitions: 1}}
+		if g.notCounted == nil {
+			g.notCounted = []finding.NotCounted{{Reason: finding.NoUsableSyncs, Partitions: 1}}
+		}
 		return g
 	}
 	g.leaveOut(excuseReason(row), found.Excused)

@@ -28,6 +28,8 @@ type RecordArrival struct {
 	// Missing counts the records in gaps, also in those that the operator has accepted. It is nil if no gap was found.
 	Missing    *CountRange  `json:"missing,omitempty"`
 	NotCounted []NotCounted `json:"notCounted,omitempty"`
+	// WithheldTopics match `topics`, but are not replicated, because their names look internal.
+	WithheldTopics []string `json:"withheldTopics,omitempty"`
 }
 
 // ArrivalState is about new records. A gap of the past does not change it.
@@ -61,6 +63,7 @@ const (
 	MayPrecedeReplication NotCountedReason = "before-oldest-sync"
 	MayBeOfFailover       NotCountedReason = "failover"
 	MayBeReplicatedAgain  NotCountedReason = "rewind"
+	MayBeRecreated        NotCountedReason = "recreated-topic"
 	SettingsUnknown       NotCountedReason = "unknown-settings"
 	NoUsableSyncs         NotCountedReason = "no-offset-syncs"
 )
@@ -74,6 +77,7 @@ var notCountedPhrases = map[NotCountedReason]string{
 	MayPrecedeReplication: "from before the oldest offset sync",
 	MayBeOfFailover:       "that a failover or failback explains",
 	MayBeReplicatedAgain:  "that may have been replicated before or after a rewind",
+	MayBeRecreated:        "whose topic may have been recreated or truncated",
 	SettingsUnknown:       "that unread settings may explain",
 	NoUsableSyncs:         "without usable offset syncs",
 }
@@ -124,14 +128,23 @@ func (a RecordArrival) Detail() string {
 	if a.Why != "" {
 		parts = append(parts, a.Why)
 	}
-	if len(a.NotCounted) > 0 {
-		names := make([]string, len(a.NotCounted))
-		for i, n := range a.NotCounted {
-			names[i] = n.String()
-		}
+	if names := a.describeNotCounted(); len(names) > 0 {
 		parts = append(parts, "not counted: "+strings.Join(names, ", "))
 	}
 	return strings.Join(parts, "; ")
+}
+
+func (a RecordArrival) describeNotCounted() (names []string) {
+	if n := len(a.WithheldTopics); n == 1 {
+		names = append(names, "topic "+a.WithheldTopics[0]+" that is not replicated because its name looks internal")
+	} else if n > 1 {
+		names = append(names, fmt.Sprintf("%s such as %s that are not replicated because their names look internal",
+			CountWithNoun(n, "topic"), a.WithheldTopics[0]))
+	}
+	for _, n := range a.NotCounted {
+		names = append(names, n.String())
+	}
+	return names
 }
 
 func (a RecordArrival) DescribeLag() string {

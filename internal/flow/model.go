@@ -76,6 +76,7 @@ type Flow struct {
 	UnreadableStages   map[finding.Stage]bool // categories of checks in which unreadable data made mm2doctor skip a check
 	byPartition        map[kafka.TopicPartition][]GroupPartition
 	byGroup            map[string][]GroupPartition
+	wantedTopics       map[string]bool // see KeepWantedTopics
 	cache              []cacheEntry
 	Retirement         *Retirement // set by residence.ApplyPurposes; nil unless the flow is retired
 

@@ -22,6 +22,10 @@ type Recreation struct {
 	// LateStart is a recreation of the source that left no trace in the offset syncs.
 	LateStart *LateStart
 
+	// LostFromTarget is the offset sync of a record that the target has lost, and that replication has not gone back for. The other
+	// evidence also remains after the partition was replicated again, or may come from a transform or a second target cluster.
+	LostFromTarget *snapshot.Sync
+
 	// hasTargetGoneBack is weaker than DownstreamRewind: two target clusters that share an alias also set it.
 	hasTargetGoneBack bool
 }
@@ -111,7 +115,25 @@ func detectRecreation(row GroupPartition) (r Recreation) {
 		early := oldCheckpointsCache.PerFlow(row.Flow, checkpointsOfOldTargets)
 		r.CheckpointBeforeFirstTargetRecord = early[kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part}]
 	}
+	if r.HasSyncsOfOldTarget() && !r.HasSyncsOfOldSource() && !r.MayBeRerouted {
+		r.LostFromTarget = findLostFromTarget(row, syncs)
+	}
 	return r
+}
+
+func findLostFromTarget(row GroupPartition, syncs *snapshot.PartitionSyncs) *snapshot.Sync {
+	end, hasEnd := row.TargetLogEndOffset()
+	mayHaveTwoWriters := syncs.DownstreamRewinds > 1
+	willStartOver := end == 0 && row.Flow.LastReplicatedOffset(row.Topic, row.Part).Absent()
+	switch {
+	case !hasEnd, mayHaveTwoWriters, willStartOver, row.Flow.Settings().IsUnknown():
+		return nil
+	case syncs.Newest.Downstream >= end:
+		return &syncs.Newest
+	case wasTargetRewoundOnce(syncs):
+		return &syncs.LastRewind.Before
+	}
+	return nil
 }
 
 // hasSourceAliasMismatch reports whether the source connector has a different source.cluster.alias than the checkpoint

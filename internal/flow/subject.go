@@ -92,7 +92,8 @@ func (model *Model) listSubjects(g finding.Granularity) []CheckSubject {
 }
 
 // subjectsWithoutGroups returns the replicated topics or partitions on which no selected group has an offset: a consumer
-// may need them later, or keep its offsets outside Kafka. It omits the partitions whose log offsets were not read.
+// may need them later, or keep its offsets outside Kafka. It omits the partitions whose log offsets were not read, and
+// adds the topics of KeepWantedTopics.
 func (f *Flow) subjectsWithoutGroups(g finding.Granularity) (out []CheckSubject) {
 	if f.SelectedByFlag.Groups || f.Model.IsFromPaste() || g != finding.PerTopic && g != finding.PerPartition {
 		return nil
@@ -105,7 +106,13 @@ func (f *Flow) subjectsWithoutGroups(g finding.Granularity) (out []CheckSubject)
 	for _, t := range f.Src.Topics.ValueOr(nil) {
 		isListed := g == finding.PerTopic && consumedTopics[t.Name]
 		isSelected := !f.SelectedByFlag.Topics || AnyMatch(patterns, t.Name)
-		if isListed || !isSelected || !f.IsReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
+		if isListed || !isSelected {
+			continue
+		}
+		if g == finding.PerTopic && f.wantedTopics[t.Name] {
+			out = append(out, CheckSubject{Flow: f, Topic: t.Name, Row: f.ResolveGroupPartition("", t.Name, 0)})
+		}
+		if !f.IsReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
 			continue
 		}
 		for i, p := range t.Partitions {

@@ -65,6 +65,7 @@ func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string
 		case f.Retirement != nil:
 			f.GroupPartitions, f.ReturnedPartitions = nil, nil
 		case isForRecords && !f.SelectedByFlag.Groups && !model.IsForMove:
+			f.KeepWantedTopics()
 			isUnexpected := func(row flow.GroupPartition) bool { return !isExpected(f, row.Group) }
 			f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isUnexpected)
 			f.ReturnedPartitions, f.GroupsOfTarget, f.GroupsOfBoth, f.SkippedGroups = nil, nil, nil, nil

@@ -17,7 +17,7 @@ var Checks = []check.Check{
 	notReplicated, listedTopics, partitionCount, emptyTarget, aliasLoop, stalled, startedMidLog, startedPastGroup,
 	lagging, internalNoLeader, noLeader, sameCluster, excludedByDefault, reconfigurationFails, unassigned, rejected,
 	tooFewReplicas, overdue, longBacklog, dropped, gapInPartition, abortedRecords, streamsState, recordsDiffer,
-	openTransaction, sourceRecreated, twoPaths, connectorsOverlap,
+	openTransaction, sourceRecreated, sourceRecreatedWithoutGroups, targetRecreated, twoPaths, connectorsOverlap,
 }
 
 // partitionAgeUnknownReason returns why it is unknown whether MirrorMaker 2 has had time to discover a topic's partitions,

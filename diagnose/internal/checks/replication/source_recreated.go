@@ -17,6 +17,20 @@ var sourceRecreated = check.Check{
 	Applies:     flow.MayPassCheckpointFilters,
 }.OnRow(findRecreatedSource)
 
+var sourceRecreatedWithoutGroups = check.Check{
+	Code:        codes.ReplicatedFromTheMiddle,
+	Granularity: finding.PerPartition,
+	Applies:     isJudgedWithoutGroups,
+}.OnRow(findProvenRecreatedSource)
+
+// findProvenRecreatedSource leaves a mere suspicion to the summary, which names the partition as not counted.
+func findProvenRecreatedSource(row flow.GroupPartition) check.Problem {
+	if start := row.Recreation().LateStart; start == nil || start.MinStart == 0 {
+		return nil
+	}
+	return recreatedSource{row: row, isProved: true}
+}
+
 // findRecreatedSource reports a group that has yet to consume records of a recreated source topic which MirrorMaker 2
 // passed over, because it resumed at the offset that it had stored for the old topic.
 func findRecreatedSource(row flow.GroupPartition) check.Problem {
@@ -48,13 +62,20 @@ func (p recreatedSource) Finding() *finding.Finding {
 		fd.Title, fd.Severity, fd.Kind = "The source topic seems to have been recreated", finding.Warning, "maybe recreated"
 		fd.Consequence = "After a failover, consumers may miss some of the first records of the new topic."
 	}
-	fd.AddEvidence("U", row.SourceOffset().OrZero())
+	if row.Group == "" {
+		fd.Consequence = "Consumers on " + f.Target + " get records of the old topic instead of the first records of the new one."
+	} else {
+		fd.AddEvidence("U", row.SourceOffset().OrZero())
+	}
 	fd.AddEvidence("first record mirrored", finding.CountBetween(r.MinStart, r.MaxStart).String())
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "missing and target-only records at the start"))
 	return fd
 }
 
-func (recreatedSource) Fixes(m check.MergedFinding) []repair.Fix {
+func (p recreatedSource) Fixes(m check.MergedFinding) []repair.Fix {
 	replicateAgain := repair.ReplicateFromStartFix(m.Flow, m.GroupPartitions())
+	if p.row.Group == "" {
+		return []repair.Fix{replicateAgain}
+	}
 	return append([]repair.Fix{replicateAgain}, consumeBeforeMovingFix(m.Flow)...)
 }

@@ -17,7 +17,7 @@ var excludedByDefault = check.Check{
 	SplitBy:     finding.PerTopic,
 }.OnRow(findUnintendedExclusion)
 
-// findUnintendedExclusion reports a consumed topic that only the default of topics.exclude leaves out. That default is
+// findUnintendedExclusion reports a consumed or wanted topic that only the default of topics.exclude leaves out. That default is
 // meant for internal topics, but also matches names such as orders-internal.
 func findUnintendedExclusion(row flow.GroupPartition) check.Problem {
 	if !row.IsExcludedUnintentionally() {
@@ -37,7 +37,13 @@ func (p unintendedExclusion) Finding() *finding.Finding {
 		Consequence: fmt.Sprintf("Neither the records nor the group offsets of %s are on %s.", row.Topic, f.Target),
 	}
 	fd.AddEvidence(decision.Entry.Key, decision.Entry.Value)
-	fd.AddEvidence("group", row.Group)
+	if row.Group == "" {
+		fd.Title = "A topic is excluded by the default topics.exclude"
+		fd.Cause = fmt.Sprintf("`topics` includes topic %s, but %s", row.Topic, decision.ExclusionReason("topic name"))
+		fd.Consequence = fmt.Sprintf("The records of %s are not on %s.", row.Topic, f.Target)
+	} else {
+		fd.AddEvidence("group", row.Group)
+	}
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "that "+row.TargetTopicName+" does not exist"))
 	if f.IsNeverReplicatedTopic(row.Topic) {
 		fd.Cause += ". Changing the filter does not help: up to version 3.9, MirrorMaker 2 never replicates a topic " +
