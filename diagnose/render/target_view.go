@@ -23,7 +23,7 @@ var rowsOnTarget = []rowOnTarget{
 	{finding.TargetHasOnlyCheckpoints, stateBroken, "only checkpoints", "they were not committed"},
 	{finding.TargetHasSomeOffsets, stateBroken, someOffsets, "some partitions have none"},
 	{finding.TargetIsUnknown, stateUnknown, "unknown", "it could not be read"},
-	{finding.TargetWasChanged, stateDegraded, "offsets", "changed by somebody else"},
+	{finding.TargetWasChanged, stateDegraded, "offsets", "not MirrorMaker 2's; maybe translate's"},
 	{finding.TargetLacksCheckpoints, stateDegraded, "offsets", "some have no checkpoint"},
 	{finding.TargetTrailsCheckpoints, stateNeutral, "offsets", "below their checkpoints"},
 	{finding.TargetIsAtCheckpoints, stateNeutral, "offsets", "at their checkpoints"},
