@@ -143,16 +143,17 @@ func (e *engine) finish() *Outcome {
 	return o
 }
 
-// isResumable reports whether resuming could complete any unfinished group. Groups that the plan itself refused need a new plan.
+// isResumable reports whether resuming could complete any unfinished group. Groups that the plan itself refused need a new plan, and
+// so do those whose planned offsets have been passed.
 func (e *engine) isResumable(o *Outcome) bool {
-	refusedByPlan := map[string]bool{}
+	needsNewPlan := map[string]bool{}
 	for _, j := range e.jobs {
-		if j.plan.Action == plan.ActionRefused {
-			refusedByPlan[j.group] = true
+		if j.plan.Action == plan.ActionRefused || j.isOvertaken {
+			needsNewPlan[j.group] = true
 		}
 	}
 	return slices.ContainsFunc(o.Groups, func(g GroupOutcome) bool {
-		if refusedByPlan[g.TargetGroup] {
+		if needsNewPlan[g.TargetGroup] {
 			return false
 		}
 		switch g.State {

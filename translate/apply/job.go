@@ -29,6 +29,7 @@ type groupJob struct {
 	members          []string
 	remarks          []string
 	sourceMoved      bool // the group was refused because a source offset changed after planning
+	isOvertaken      bool // the group was refused because group offset sync may have passed a planned offset
 	refusalJournaled bool
 	deleted          bool
 	deleteErr        error

@@ -351,6 +351,10 @@ func (e *engine) handleUnexpectedOffset(j *groupJob, p *partitionJob, now *plan.
 		p.before, p.needsWrite, p.state, p.remark = now, true, StateUntouched, why
 		return
 	}
+	if e.mayBeOvertakenBySync(j, p, now) {
+		e.refuseOvertaken(j, p, now, wasCheckedBefore)
+		return
+	}
 	if wasCheckedBefore {
 		reason := fmt.Sprintf("%s moved from %s to %s while the group had no members: "+
 			"a consumer that uses assign(), or a tool, is committing offsets",

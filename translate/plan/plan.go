@@ -150,6 +150,11 @@ type Group struct {
 	Rows    []Row    `json:"partitions"` // by topic, partition
 	// IsActiveOnSource is set if the group still has active consumers on the source. It is not saved in plan files.
 	IsActiveOnSource bool `json:"-"`
+	// HadMembersOnTarget is set if consumers have run on the target, and so may have made its commits. It is not saved in plan files.
+	HadMembersOnTarget bool `json:"-"`
+	// UnreplicatedRewind is set in a failback that rewinds the group only over records that were never replicated. It counts their
+	// offsets, and is not saved in plan files.
+	UnreplicatedRewind int64 `json:"-"`
 }
 
 // GroupsActiveOnSource returns the groups that have members on the source, and whose offsets the plan sets or keeps.
@@ -157,7 +162,7 @@ func (p *Plan) GroupsActiveOnSource() []string {
 	var out []string
 	for i := range p.Groups {
 		g := &p.Groups[i]
-		if p.isActiveOnSource(g) && (g.Action == ActionCommit || g.Action == ActionAlreadyCorrect) {
+		if p.IsActiveOnSource(g) && (g.Action == ActionCommit || g.Action == ActionAlreadyCorrect) {
 			out = append(out, g.Group)
 		}
 	}
@@ -167,15 +172,15 @@ func (p *Plan) GroupsActiveOnSource() []string {
 // AllGroupsActiveOnSource returns the groups that have members on the source, including the refused ones.
 func (p *Plan) AllGroupsActiveOnSource() (ids []string) {
 	for i := range p.Groups {
-		if g := &p.Groups[i]; p.isActiveOnSource(g) {
+		if g := &p.Groups[i]; p.IsActiveOnSource(g) {
 			ids = append(ids, g.Group)
 		}
 	}
 	return ids
 }
 
-// isActiveOnSource also looks at the remarks, since a stored plan has only those.
-func (p *Plan) isActiveOnSource(g *Group) bool {
+// IsActiveOnSource also looks at the remarks, since a stored plan has only those.
+func (p *Plan) IsActiveOnSource(g *Group) bool {
 	return g.IsActiveOnSource || slices.Contains(g.Remarks, StillActiveRemark(p.From.Alias))
 }
 
