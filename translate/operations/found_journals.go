@@ -11,10 +11,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // JournalDirectory supplies a diagnosis with the proofs in journals that nobody has named. An exact offset often lies
-// above what offset syncs can confirm, so without its journal it would be reported as one that may skip records.
+// above what offset syncs can confirm, so without its journal it would be reported as one that may skip records. For the
+// same reason, a failover would rewind it.
 type JournalDirectory struct {
 	Path string
 
@@ -34,12 +36,14 @@ func (d *JournalDirectory) AddProofs(ctx context.Context, s *session.Session, sn
 		return FoundJournals{}
 	}
 	flows := flow.NewModel(snap).Flows
-	search := searchJournals(d.Path, flows)
+	search := searchJournals(d.Path, isOfAny(flows))
 	journals := d.read(search)
 	isUsed := map[string]bool{}
 	for i, f := range flows {
 		// One file stands for all, so that the logs are checked in one request.
-		all := ProofFile{storedEvidence: storedEvidence{translations: standingTranslations(journals, f, given)}}
+		standing := standingTranslations(journals, f, func(j journalFile) bool { return j.isOf(f) }, given)
+		standing = slices.DeleteFunc(standing, func(t storedTranslation) bool { return f.Src.Group(t.Group) == nil })
+		all := ProofFile{storedEvidence: storedEvidence{translations: standing}}
 		for _, t := range all.validTranslations(ctx, s, f) {
 			snap.Flows[i].StoredProofs, isUsed[t.journal] = append(snap.Flows[i].StoredProofs, t.StoredProof), true
 		}
@@ -51,6 +55,24 @@ func (d *JournalDirectory) AddProofs(ctx context.Context, s *session.Session, sn
 		}
 	}
 	return found
+}
+
+// offsetsOfLostSource returns the proved and bounded offsets that still hold as far as the target can tell, newest first.
+// An unusable journal only leaves its offsets unproved.
+func (d *JournalDirectory) offsetsOfLostSource(ctx context.Context, s *session.Session, f *flow.Flow) (offsets []planner.JournaledOffset) {
+	isOfFlow := func(j journalFile) bool { return j.isOfLostSource(f) }
+	standing := standingTranslations(d.read(searchJournals(d.Path, isOfFlow)), f, isOfFlow, nil)
+	for _, t := range withIntactTarget(ctx, s, f, standing) {
+		offsets = append(offsets, planner.JournaledOffset{
+			StoredProof:   t.StoredProof,
+			Grade:         t.grade,
+			TopicID:       t.topicID,
+			TargetTopicID: t.targetTopicID,
+			ReadAt:        t.readAt,
+			Journal:       t.journal,
+		})
+	}
+	return offsets
 }
 
 // read parses the journals that a search has found, and rejects those that are damaged.
@@ -124,10 +146,10 @@ func commitsOfRollback(p *plan.Plan) (isUndone map[targetCommit]bool) {
 
 // standingTranslations returns a flow's translations that no later rollback has undone. journals are newest first, so
 // the last rollback of an offset decides, and the rollback of a rollback restores it.
-func standingTranslations(journals []*foundJournal, f *flow.Flow, given []*ProofFile) (standing []storedTranslation) {
+func standingTranslations(journals []*foundJournal, f *flow.Flow, isOfFlow func(journalFile) bool, given []*ProofFile) (standing []storedTranslation) {
 	isUndone := map[targetCommit]bool{}
 	for _, j := range journals {
-		if !j.isOf(f) {
+		if !isOfFlow(j.journalFile) {
 			continue
 		}
 		isGiven := slices.ContainsFunc(given, func(file *ProofFile) bool { return os.SameFile(file.read, j.info) })
@@ -138,7 +160,7 @@ func standingTranslations(journals []*foundJournal, f *flow.Flow, given []*Proof
 		}
 		for _, t := range j.translations {
 			isRolledBack := isUndone[targetCommit{t.Group, t.targetTopicID, t.Partition, t.SafeOffset}]
-			if !isGiven && !isRolledBack && f.Src.Group(t.Group) != nil {
+			if !isGiven && !isRolledBack {
 				t.flow, t.journal = f.Name(), j.path
 				standing = append(standing, t)
 			}

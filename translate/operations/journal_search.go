@@ -48,20 +48,29 @@ func (j journalFile) isOf(f *flow.Flow) bool {
 	return j.From.ID != "" && j.From.ID == f.Src.ID.OrZero() && j.To.ID != "" && j.To.ID == f.Dst.ID.OrZero()
 }
 
+// isOfLostSource has to rely on the alias of the source, whose cluster id cannot be read.
+func (j journalFile) isOfLostSource(f *flow.Flow) bool {
+	return j.From.ID != "" && j.From.Alias == f.Source && j.To.ID != "" && j.To.ID == f.Dst.ID.OrZero()
+}
+
+func isOfAny(flows []*flow.Flow) func(journalFile) bool {
+	return func(j journalFile) bool { return slices.ContainsFunc(flows, j.isOf) }
+}
+
 // journalSearch is the result of one look at a directory.
 type journalSearch struct {
 	files    []journalFile // newest first
 	unusable []UnusableJournal
 }
 
-// searchJournals finds the newest journals of the flows. A directory that cannot be listed has none.
-func searchJournals(dir string, flows []*flow.Flow) *journalSearch {
+// searchJournals finds the newest of the wanted journals. A directory that cannot be listed has none.
+func searchJournals(dir string, isWanted func(journalFile) bool) *journalSearch {
 	s := &journalSearch{}
 	for _, file := range s.newestFiles(dir) {
 		var err error
 		if file.JournalOrigin, err = peekJournal(file.path); err != nil {
 			s.reject(file.path, err)
-		} else if slices.ContainsFunc(flows, file.isOf) {
+		} else if isWanted(file) {
 			s.files = append(s.files, file)
 		}
 	}

@@ -32,7 +32,7 @@ func TestSearchTakesTheNewestJournalsOfTheClusters(t *testing.T) {
 	write("unnamed.txt", "A", "B", 2000)
 	expect := func(files int, firstLeftOut string) {
 		t.Helper()
-		got := searchJournals(".", flow.NewModel(s.Snapshot).Flows)
+		got := searchJournals(".", isOfAny(flow.NewModel(s.Snapshot).Flows))
 		if len(got.files) != files || got.files[0].path != "0.journal" {
 			t.Errorf("%d journals, the first is %s", len(got.files), got.files[0].path)
 		}

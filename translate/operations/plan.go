@@ -53,6 +53,8 @@ type Options struct {
 	// ArrivalsOnSource, if not nil, asks it for the moves to the source of a flow.
 	ArrivalsOnSource func(mm2.FlowID) map[string]planner.Arrival
 	ConsumedOnTarget ConsumedOnTarget // may be nil
+	// Journals, if not nil, keeps a plan without the source from rewinding offsets that earlier runs have proved.
+	Journals *JournalDirectory
 
 	Tool finding.ToolInfo
 }
@@ -123,6 +125,9 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 	}
 	requests := wants.OffsetsToTranslate()
 	wants.SetIntactLogs(checkLogs(ctx, s, writtenTo, wants.StoredTargetLogs(requests)))
+	if p.opts.Journals != nil && s.IsLive() && wants.NeedsJournals() {
+		wants.SetJournaledOffsets(p.opts.Journals.offsetsOfLostSource(ctx, s, wants.Flow()))
+	}
 	answers, err := p.locate(ctx, requests, limit)
 	if err != nil {
 		return nil, p.stats, err

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -68,6 +69,7 @@ type storedTranslation struct {
 	grade                  proof.Grade
 	entry                  *statefile.Entry // nil unless it is from a state file
 	journal                string           // its path, if it is from a JournalDirectory
+	readAt                 int64            // when its plan was made, in Unix ms; 0 in a state file
 }
 
 // IsProofFile tells a ProofFile by its content. It leaves a pipe unread.
@@ -213,10 +215,21 @@ func savedOffset(f *flow.Flow, e *statefile.Entry) snapshot.SavedOffset {
 }
 
 // validTranslations returns those for a flow, unless a topic was recreated or the target may have been truncated.
-func (p *ProofFile) validTranslations(ctx context.Context, s *session.Session, f *flow.Flow) (valid []storedTranslation) {
-	seen, logs := make([]planner.SeenLog, len(p.translations)), map[planner.SeenLog]statefile.LogVersion{}
-	for i, t := range p.translations {
-		if t.flow != f.Name() || t.topicID == "" || t.topicID != f.Src.TopicID(t.Topic) || t.targetEpoch == nil {
+func (p *ProofFile) validTranslations(ctx context.Context, s *session.Session, f *flow.Flow) []storedTranslation {
+	var ofSource []storedTranslation
+	for _, t := range p.translations {
+		if t.flow == f.Name() && t.topicID != "" && t.topicID == f.Src.TopicID(t.Topic) {
+			ofSource = append(ofSource, t)
+		}
+	}
+	return withIntactTarget(ctx, s, f, ofSource)
+}
+
+// withIntactTarget returns the translations whose target topic was neither recreated nor truncated since.
+func withIntactTarget(ctx context.Context, s *session.Session, f *flow.Flow, all []storedTranslation) (valid []storedTranslation) {
+	seen, logs := make([]planner.SeenLog, len(all)), map[planner.SeenLog]statefile.LogVersion{}
+	for i, t := range all {
+		if t.targetEpoch == nil {
 			continue
 		}
 		log := &seen[i]
@@ -225,7 +238,7 @@ func (p *ProofFile) validTranslations(ctx context.Context, s *session.Session, f
 		logs[*log] = planner.LogVersionIn(f.Dst, log.TopicPartition)
 	}
 	intact := checkLogs(ctx, s, f.Target, logs)
-	for i, t := range p.translations {
+	for i, t := range all {
 		if intact.Holds(seen[i], t.SafeOffset) {
 			valid = append(valid, t)
 		}
@@ -305,6 +318,7 @@ func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
 	if !p.IsCertified {
 		return nil
 	}
+	made, _ := time.Parse(time.RFC3339, p.CreatedAt) // without a time, everything else counts as newer
 	for _, g := range p.Groups {
 		for _, row := range g.Rows {
 			if !isProved(row.Grade) || row.SourceCommit == nil || row.TargetOffset == nil {
@@ -324,6 +338,7 @@ func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
 				targetEpoch:   row.TargetLeaderEpoch,
 				targetEnd:     row.TargetLogEnd,
 				grade:         row.Grade,
+				readAt:        made.UnixMilli(),
 			})
 		}
 	}

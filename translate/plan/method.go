@@ -14,7 +14,7 @@ const (
 	ByLogEnd     TranslationMethod = "end"
 	ByLogStart   TranslationMethod = "start"
 	ByDeparture  TranslationMethod = "departure" // where the group stopped when it last ran on the target
-	ByJournal    TranslationMethod = "journal"   // restored by a rollback
+	ByJournal    TranslationMethod = "journal"   // restored by a rollback, or kept because an earlier run has proved it
 )
 
 func (b TranslationMethod) Label() string {

@@ -38,6 +38,7 @@ type Draft struct {
 	leftBehind        plan.LeftBehindTotals                       // of all rows, whether or not they are refused
 	mostDuplicates    int64                                       // of the offsets that are refused for their duplicates
 	storedByPartition map[kafka.TopicPartition][]*statefile.Entry // reliable translations from the state file, by source partition
+	journaled         map[rowKey][]JournaledOffset                // newest first; nil unless the source is lost
 	// checkpointsByPartition holds, by target partition, the checkpoints of the flow whose group offset sync commits to
 	// the target.
 	checkpointsByPartition map[kafka.TopicPartition][]*snapshot.Checkpoint
@@ -54,6 +55,9 @@ type Draft struct {
 
 // OffsetsToTranslate returns the offsets to translate. Build expects the results in the same order.
 func (d *Draft) OffsetsToTranslate() []TranslationRequest { return d.positions }
+
+// Flow returns the flow of the plan, in the direction of replication.
+func (d *Draft) Flow() *flow.Flow { return d.flow }
 
 // rows yields the rows of all groups. A row is one group's offset in one partition.
 func (d *Draft) rows(yield func(*rowDraft) bool) {

@@ -15,7 +15,7 @@ func (d *Draft) mayRestOnOldTarget(x *rowDraft, t *TranslationResult, c *choice)
 		return false
 	case t.refutesSyncs():
 		return c.offset.Grade().Assumptions&proof.AssumeSyncsCurrent != 0
-	case t.hasRecordMatch(), c.basis == plan.ByState, d.sel.Reverse:
+	case t.hasRecordMatch(), c.basis == plan.ByState, c.basis == plan.ByJournal, d.sel.Reverse:
 		return false
 	}
 	return d.flow.ResolveGroupPartition("", x.row.Topic, x.row.Partition).MayHaveOutgrownOldSyncs()

@@ -1,6 +1,7 @@
 package planning
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -59,7 +60,9 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	m := &Result{Session: s, Ledgers: o.ledgers}
-	pl, err := operations.NewPlanner(ctx, s, o.PlannerOptions(limit, older))
+	options := o.PlannerOptions(limit, older)
+	options.Journals = &operations.JournalDirectory{Path: cmp.Or(o.Pod.DataDir, ".")}
+	pl, err := operations.NewPlanner(ctx, s, options)
 	if err != nil {
 		return m, err
 	}
