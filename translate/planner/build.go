@@ -87,6 +87,7 @@ func (d *Draft) resolveRows(answers []TranslationResult) {
 				d.mostDuplicates = max(d.mostDuplicates, x.row.Obstacle.Duplicates.Max)
 			}
 		}
+		g.group.UnreplicatedRewind = d.unreplicatedRewindOf(g)
 	}
 }
 

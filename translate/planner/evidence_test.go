@@ -101,7 +101,8 @@ func TestRewindToLowerBoundReportsDuplicates(t *testing.T) {
 	streams := group(0, "payments", offsets(snapshot.CommittedOffset{Topic: "orders", Partition: 1, Offset: 400, LeaderEpoch: -1, Metadata: "AgAAAYvPf2gA"}))
 	s := snapshotWith(streams, noCheckpoint, onlyOnTarget(1))
 	next := groupOf(t, build(t, s, planner.Selection{}, only(planner.TranslationResult{Target: log500, SyncBounds: &planner.SyncBounds{High: 450}, OverBudget: true})), "payments").Fix
-	if !strings.HasPrefix(next, "the read budget ran out") || !strings.Contains(next, "0 to 450 duplicates") || !strings.Contains(next, "repartition topics into the state stores") {
+	namesCost := strings.Contains(next, "adds up to 301 duplicates") && strings.Contains(next, "repartition topics into the state stores")
+	if !strings.HasPrefix(next, "the read budget ran out") || !namesCost {
 		t.Error(next)
 	}
 }

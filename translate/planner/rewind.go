@@ -149,11 +149,47 @@ func (x *rowDraft) rewindDistance() int64 {
 	return min(x.row.CurrentCommit.Offset, x.row.TargetLogEnd) - *x.row.TargetOffset
 }
 
+// unreplicatedRewindOf returns how far a failback rewinds a group in all, if it does so only over records that were never
+// replicated, and otherwise 0. A group has often consumed such records just before a failover, but without a history of
+// moves nothing proves that.
+func (d *Draft) unreplicatedRewindOf(g *groupDraft) (distance int64) {
+	if !d.sel.Reverse || d.sel.Move != nil {
+		return 0
+	}
+	for _, x := range g.rows {
+		_, isRefusedRewind := x.problem.(wouldRewind)
+		if x.row.TargetOffset == nil || !x.isRewind() {
+			continue
+		}
+		if x.problem != nil && !isRefusedRewind || !x.rewindsOnlyUnreplicated() {
+			return 0
+		}
+		distance += x.rewindDistance()
+	}
+	if distance == 0 {
+		return 0
+	}
+	if claim, _ := d.claimToTarget(g); claim != noClaim { // it may be running there again
+		return 0
+	}
+	return distance
+}
+
+// rewindsOnlyUnreplicated reports whether the group has read a replica to its end, and the row's offset is exactly where
+// the replicated records end in the original.
+func (x *rowDraft) rewindsOnlyUnreplicated() bool {
+	row := x.row
+	isExact := row.Basis == plan.ByRecords && row.Verdict == exactness.Exact && row.Obstacle == nil && row.MaxDuplicates == 0
+	isAtEnd := row.SourceCommit != nil && row.SourceOffset() == row.SourceEnd
+	return x.Syncs.IsFailback && isExact && isAtEnd && row.CurrentCommit.Offset <= row.TargetLogEnd
+}
+
 // rewoundConsumers is the warning that --allow-rewind moves back groups that have had members on the target. The plan
 // counts duplicates by the source offset, and so leaves out whatever those members have processed.
 type rewoundConsumers struct {
-	groups   []string
-	distance int64
+	groups           []string
+	distance         int64
+	isOfUnreplicated bool // see plan.Group.UnreplicatedRewind
 }
 
 // reportRewoundConsumers warns if translated offsets rewind groups that have had members on the target.
@@ -162,12 +198,13 @@ func (d *Draft) reportRewoundConsumers() {
 		return
 	}
 
-	var rewound rewoundConsumers
+	rewound := rewoundConsumers{isOfUnreplicated: true}
 	for x := range d.acceptedRows {
 		isTranslatedRewind := x.isRewind() && x.row.Basis != plan.ByFile
 		if isTranslatedRewind && x.rewindDistance() > 0 && x.owner.hadMembersOnTarget() {
 			rewound.groups = append(rewound.groups, x.owner.group.TargetGroup)
 			rewound.distance += x.rewindDistance()
+			rewound.isOfUnreplicated = rewound.isOfUnreplicated && x.owner.group.UnreplicatedRewind > 0
 		}
 	}
 	if len(rewound.groups) > 0 {

@@ -123,7 +123,7 @@ func TestRewindRefusals(t *testing.T) {
 			name:    "current offset above the bounds",
 			changes: changes{targetOffset(450)},
 			lookup:  between(350, 420),
-			says:    "350 is only a lower bound",
+			says:    "350 is only a lower bound: rewinding adds up to 100 duplicates",
 		},
 		{
 			name:   "offset from a file",

@@ -50,7 +50,7 @@ func (p *drafter) checkTargetGroup(g *groupDraft) {
 // get no commits except MirrorMaker 2's. It also adds a remark if the new offsets may expire early.
 func (p *drafter) checkExistingGroup(g *groupDraft) {
 	state := g.target.State.OrZero()
-	g.group.TargetState = string(state)
+	g.group.TargetState, g.group.HadMembersOnTarget = string(state), g.hadMembersOnTarget()
 	if state != kafka.StateEmpty && !p.awaitsTestConsumers(g) {
 		g.addProblem(activeGroup{g})
 	}

@@ -217,6 +217,10 @@ func (w wouldRewind) describe(d *Draft) message {
 			current, r.TargetLogEnd)
 	}
 
+	if distance := w.owner.group.UnreplicatedRewind; distance > 0 {
+		return message{reason: reason, fix: w.adviceOnUnreplicated(d, distance)}
+	}
+
 	fix := w.advice(d)
 	if w.needsMM2Version {
 		fix = advise("%d is MirrorMaker 2's own checkpoint, and the version that wrote it is unknown: specify it (%s 3.9.1), "+
@@ -224,13 +228,19 @@ func (w wouldRewind) describe(d *Draft) message {
 			current, option.MM2Version, fix)
 	}
 	if w.isToLowerBound {
-		fix.text += fmt.Sprintf(". %d is only a lower bound: rewinding causes %s to %s duplicates in this partition%s",
-			*r.TargetOffset, finding.FormatCount(r.Duplicates), finding.FormatCount(r.MaxDuplicates), w.owner.replayWarning())
+		fix.text += fmt.Sprintf(". %d is only a lower bound: rewinding adds up to %s in this partition%s",
+			*r.TargetOffset, count(w.rewindDistance(), "duplicate"), w.owner.replayWarning())
 	}
 	if w.dependsOnHome {
 		fix = d.withHomeFirst(w.owner, fix)
 	}
 	return message{reason: reason, fix: fix}
+}
+
+func (w wouldRewind) adviceOnUnreplicated(d *Draft, distance int64) advice {
+	return advise("The group has read all that was replicated to %s, which does not have these records. It may have consumed them "+
+		"on %s before a failover, but nothing proves that. To move it back, add %s: that skips nothing, and causes at most %s for %s%s",
+		d.from.Alias, d.to.Alias, option.AllowRewind, count(distance, "duplicate"), w.owner.group.TargetGroup, w.owner.replayWarning())
 }
 
 // advice says when to use --allow-rewind, according to what is known about the group's commit on the target.

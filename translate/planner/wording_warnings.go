@@ -218,6 +218,13 @@ const EndedEpochAdvice = "after an unclean leader election, or if you are unsure
 	"lost no records, add --accept " + plan.AcceptStaleEpoch + " (sarama and kafka-go can commit stale epochs)"
 
 func (r rewoundConsumers) describe(d *Draft) message {
+	if r.isOfUnreplicated {
+		return message{
+			reason: fmt.Sprintf("the plan rewinds %s to the first records that %s does not have: if those were processed on %s, "+
+				"that causes up to %s that it does not count", abbreviatedList(r.groups), d.from.Alias, d.to.Alias, count(r.distance, "duplicate")),
+			fix: advise("apply it if the groups last ran on %s, as after a failover: the rewind skips nothing", d.from.Alias),
+		}
+	}
 	return message{
 		reason: fmt.Sprintf("consumers of %s have run on %s, and the plan rewinds them: if they processed those records there, "+
 			"they get up to %s that it does not count", abbreviatedList(r.groups), d.to.Alias, count(r.distance, "duplicate")),

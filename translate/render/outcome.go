@@ -45,6 +45,7 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 		t.writeCommands("Verify", o.VerifyCommand)
 	}
 	t.writeCommands("Resume", out.ResumeCommands...)
+	t.writeRewind(o.RewindCommand)
 	t.writeSteps(steps)
 	return t.flush(w)
 }
@@ -62,6 +63,9 @@ func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
 	if len(running) == 0 {
 		return stepsOfMove(t.plan, out)
 	}
+	if written := idleGroupsWrittenAlone(out, running); len(written) > 0 && t.plan.Summary.Refused == 0 {
+		return askWhetherMoving(t.plan, fmt.Sprintf("the written groups (%s)", formatIDs(written)))
+	}
 	if slices.ContainsFunc(t.plan.Groups, mayExpireOnStop) {
 		steps = append(steps, step{text: "keep a plan (--plan-out), because Kafka may expire a group's offsets once it stops"})
 	}
@@ -75,7 +79,27 @@ func stepsOfMove(p *plan.Plan, out *apply.Outcome) []step {
 	if !isPlainSuccess(out) || out.DryRun || p.Summary.Refused > 0 {
 		return nil
 	}
-	return []step{{text: fmt.Sprintf("are the groups moving to %s?", p.To.Alias), answers: []string{
+	return askWhetherMoving(p, "the groups")
+}
+
+// idleGroupsWrittenAlone returns the written groups if the running ones, and only those, were refused. Each refusal has
+// its own fix, so the last step is about the others.
+func idleGroupsWrittenAlone(out *apply.Outcome, running []string) (written []string) {
+	for _, g := range out.Groups {
+		isRunning := slices.Contains(running, g.Group)
+		switch {
+		case isRunning && g.State == apply.StateRefused, !isRunning && g.State == apply.StateAlreadyCorrect:
+		case !isRunning && g.State == apply.StateWritten && !out.DryRun:
+			written = append(written, g.TargetGroup)
+		default:
+			return nil
+		}
+	}
+	return written
+}
+
+func askWhetherMoving(p *plan.Plan, groups string) []step {
+	return []step{{text: fmt.Sprintf("are %s moving to %s?", groups, p.To.Alias), answers: []string{
 		fmt.Sprintf("No: if you stopped their consumers on %s, start them there again", p.From.Alias),
 		fmt.Sprintf("Yes: start them on %s, add the groups to MirrorMaker 2's groups.exclude, and declare that home "+
 			"(mm2doctor explain home)", p.To.Alias),

@@ -155,3 +155,19 @@ func TestVerification(t *testing.T) {
 		}
 	}
 }
+
+func TestWrittenGroupsGetTheirNextStepBesideRefusedOnes(t *testing.T) {
+	out := outcome()
+	out.Groups, out.ResumeCommands = out.Groups[1:], nil
+	p := &plan.Plan{From: plan.Cluster{Alias: "a"}, To: plan.Cluster{Alias: "b"}, Groups: []plan.Group{
+		{Group: "billing", Action: plan.ActionCommit, IsActiveOnSource: true},
+		{Group: "ship", Action: plan.ActionCommit},
+	}}
+	var screen strings.Builder
+	if err := WriteOutcomeText(&screen, out, Options{AppliedPlan: p}); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(screen.String(), "are the written groups (ship) moving to b?") {
+		t.Error(screen.String())
+	}
+}

@@ -73,12 +73,25 @@ func (t *printer) writePlan(d *planSummary, tableRows int) error {
 	}
 	t.writePrecautions()
 	t.beginActions()
-	if next := t.opts.NextCommands; next != nil && next.Rewind != "" {
-		t.label("Rewind", term.StyleWarning, "this sets the lower offsets of the groups that have not run on "+t.plan.To.Alias+":")
-		t.writeCommands("", next.Rewind)
+	if next := t.opts.NextCommands; next != nil {
+		t.writeRewind(next.Rewind)
 	}
 	t.writeSteps(d.steps)
 	return nil
+}
+
+// writeRewind offers NextCommands.Rewind, if there is such a command.
+func (t *printer) writeRewind(command string) {
+	if command == "" {
+		return
+	}
+	effect := "this sets the lower offsets of the groups that have not run on " + t.plan.To.Alias + ":"
+	if rewound := t.plan.UnreplicatedRewinds(); len(rewound.Groups) > 0 {
+		effect = fmt.Sprintf("this sets the offsets of %s; the rewind skips nothing, and causes at most %s:",
+			formatIDs(rewound.Groups), finding.CountWithNoun(int(rewound.MaxDuplicates), "duplicate"))
+	}
+	t.label("Rewind", term.StyleWarning, effect)
+	t.writeCommands("", command)
 }
 
 // writeWarnings writes what may keep the operator from applying the plan.
@@ -242,11 +255,12 @@ func (t *printer) writeTotals() {
 		}
 	}
 	if skipped := skippedByRefused(p); skipped > 0 {
-		text := "a failover now would skip at least " + finding.CountWithNoun(int(skipped), "record") + " in the refused partitions"
-		if slices.ContainsFunc(p.Groups, runsOnTarget) {
-			text += ", unless the consumers on " + p.To.Alias + " have processed them"
+		move := "failover"
+		if p.Direction == "reverse" {
+			move = "failback"
 		}
-		t.label("Warning", term.StyleError, text)
+		t.label("Warning", term.StyleError, fmt.Sprintf("a %s now would skip at least %s in the refused partitions%s",
+			move, finding.CountWithNoun(int(skipped), "record"), unlessProcessed(p)))
 	}
 }
 
@@ -280,11 +294,24 @@ func duplicatesText(p *plan.Plan, all *impact) string {
 	return text
 }
 
-func runsOnTarget(g plan.Group) bool { return g.RefusalCode == codes.RefusedActiveGroup }
+// unlessProcessed qualifies skippedByRefused, which counts by the source offsets, if consumers have run on the target too.
+func unlessProcessed(p *plan.Plan) string {
+	hasRunOnTarget := func(g plan.Group) bool {
+		return g.RefusalCode == codes.RefusedActiveGroup || g.Action == plan.ActionRefused && g.HadMembersOnTarget
+	}
+	if p.Direction != "reverse" && !slices.ContainsFunc(p.Groups, hasRunOnTarget) {
+		return ""
+	}
+	return ", unless the consumers on " + p.To.Alias + " have processed them"
+}
 
 // skippedByRefused counts the records that consumers would skip because refused partitions keep their current target offsets.
+// It leaves out the unreplicated records that a group has probably consumed before its failover.
 func skippedByRefused(p *plan.Plan) (records int64) {
-	for _, r := range p.Rows() {
+	for g, r := range p.Rows() {
+		if g.IsRefusedForUnreplicatedRewind() {
+			continue
+		}
 		if now := r.CurrentImpact; r.Action == plan.ActionRefused && now != nil && now.IsExact {
 			records += now.Skipped
 		}

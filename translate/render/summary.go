@@ -29,6 +29,8 @@ type refusalGroup struct {
 	groups        []string
 	because, next string
 	more          int // how many other reasons with this code are not shown
+	// isUnreplicatedRewind sets apart the rewinds that have a fix of their own; see plan.Group.UnreplicatedRewind.
+	isUnreplicatedRewind bool
 }
 
 // step is one thing for the operator to do next: a description, and the commands or settings for it.
@@ -69,7 +71,7 @@ func mm2Step(s finding.FixStep, withGuards bool) step {
 
 // NextCommands holds the follow-up commands to suggest for a plan. A field is empty if there is no such command.
 type NextCommands struct {
-	Rewind         string // also lowers the offsets that no consumer has committed
+	Rewind         string // also lowers offsets that no consumer has committed, or that lie in unreplicated records
 	Apply          string
 	ReplanAndApply string
 	SaveBeforeStop string // saves the source offsets, which Kafka may expire once the consumers stop
@@ -161,10 +163,11 @@ func groupRefusals(p *plan.Plan) []refusalGroup {
 	var out []refusalGroup
 	seen, named := map[string]bool{}, map[string]bool{}
 	add := func(g *plan.Group, code finding.Code, because, next string) {
-		i := slices.IndexFunc(out, func(r refusalGroup) bool { return r.code == code })
+		isUnreplicated := code == g.RefusalCode && g.IsRefusedForUnreplicatedRewind()
+		i := slices.IndexFunc(out, func(r refusalGroup) bool { return r.code == code && r.isUnreplicatedRewind == isUnreplicated })
 		if i < 0 {
 			i = len(out)
-			out = append(out, refusalGroup{code: code, because: because, next: next})
+			out = append(out, refusalGroup{code: code, because: because, next: next, isUnreplicatedRewind: isUnreplicated})
 			seen[code.String()+because] = true
 		}
 		r := &out[i]
@@ -181,10 +184,13 @@ func groupRefusals(p *plan.Plan) []refusalGroup {
 		g := &p.Groups[i]
 		if g.Action == plan.ActionRefused {
 			add(g, g.RefusalCode, g.Reason, g.Fix)
-			continue
+			// A rewind is often allowed at once, so whatever it hides has to be seen first.
+			if g.RefusalCode != codes.PlanWouldRewind {
+				continue
+			}
 		}
 		for j := range g.Rows {
-			if r := &g.Rows[j]; r.Action == plan.ActionRefused {
+			if r := &g.Rows[j]; r.Action == plan.ActionRefused && r.RefusalCode != g.RefusalCode {
 				add(g, r.RefusalCode, r.Reason, adviceForCode(p, r.RefusalCode.String()))
 			}
 		}
@@ -259,7 +265,7 @@ func PlanVerdictLine(p *plan.Plan) string {
 	d := summarize(p, nil)
 	parts := []string{fmt.Sprintf("%s %s: %s", d.status, d.flow, PlanSummaryLine(p))}
 	if skipped := skippedByRefused(p); skipped > 0 {
-		parts = append(parts, "the refused partitions would skip at least "+finding.CountWithNoun(int(skipped), "record"))
+		parts = append(parts, "the refused partitions would skip at least "+finding.CountWithNoun(int(skipped), "record")+unlessProcessed(p))
 	} else if p.Summary.Refused > 0 {
 		parts = append(parts, "duplicates and skipped records are unknown for the refused partitions")
 	}

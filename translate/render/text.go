@@ -25,6 +25,7 @@ type Options struct {
 	IsBeingApplied bool          // the plan is printed just before it is applied
 	HasPrompt      bool          // a confirmation follows the plan that IsBeingApplied
 	IsSourceLost   bool          // the plan is applied without its source, even if it was made with it
+	RewindCommand  string        // NextCommands.Rewind, for the outcome of AppliedPlan
 	VerifyCommand  string        // checks the offsets after a write; empty for none
 
 	// AppliedPlan is the plan of an outcome. It may be nil.

@@ -34,8 +34,9 @@ type Run struct {
 	// Replan plans the named groups again from their current source offsets. It is nil without --refresh.
 	Replan func(context.Context, []string) ([]plan.Group, error)
 	// sourceLost means that the source is not contacted; the source offsets stored in the plan or journal are used instead.
-	sourceLost  bool
-	IsFreshPlan bool // the plan was built in this run (--apply)
+	sourceLost    bool
+	IsFreshPlan   bool   // the plan was built in this run (--apply)
+	RewindCommand string // plans again with --allow-rewind; empty unless that is the advice for some refused groups
 
 	// What has preceded the confirmation, and so is not repeated in the outcome.
 	isPlanShown  bool
@@ -153,7 +154,7 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 func (a *Run) textOptions(screen term.Screen, p *plan.Plan, out *apply.Outcome) render.Options {
 	options := render.Options{Screen: screen, Verbose: a.Verbose, VerifyCommand: a.verifyCommand(p, out)}
 	if out.Command == "apply" {
-		options.AppliedPlan, options.IsSourceLost = p, a.sourceLost
+		options.AppliedPlan, options.IsSourceLost, options.RewindCommand = p, a.sourceLost, a.RewindCommand
 	}
 	// A file has to make sense without the screen.
 	isOnlyOutput := len(a.Outputs) == 1 && a.Outputs[0].File == ""

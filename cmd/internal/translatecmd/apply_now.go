@@ -43,6 +43,7 @@ func (o *translateOptions) applyNow(ctx context.Context, m *planning.Result, out
 		ClusterArgs:   o.ConnectionArgs(),
 		Outputs:       rest,
 		IsFreshPlan:   true,
+		RewindCommand: o.rewindCommand(m.Plan),
 	}
 	if !o.Quiet {
 		if err := a.ShowPlan(shown, m.Plan); err != nil {

@@ -55,17 +55,23 @@ func (o *translateOptions) readAllCommand(p *plan.Plan) string {
 	return ""
 }
 
-// rewindCommand returns the command that also sets the lower offsets of groups that have not run on the target, or "". It
-// names those groups if it would otherwise rewind others too.
+// rewindCommand returns the command that also sets the lower offsets of groups that have not run on the target or, in a
+// failback, that are rewound only over unreplicated records. It is "" if there are none, and names those groups if it would
+// otherwise rewind others too.
 func (o *translateOptions) rewindCommand(p *plan.Plan) string {
-	rewound := p.StandbyRewinds()
-	if len(rewound.Groups) == 0 {
+	standby := p.StandbyRewinds()
+	groups, isAll := standby.Groups, standby.IsAll
+	if o.Reverse {
+		unreplicated := p.UnreplicatedRewinds()
+		groups, isAll = unreplicated.Groups, unreplicated.IsAll
+	}
+	if len(groups) == 0 {
 		return ""
 	}
 	again := o.Options
-	if again.PlanOptions.AllowRewind = true; !rewound.IsAll {
+	if again.PlanOptions.AllowRewind = true; !isAll {
 		again.Groups = nil
-		for _, id := range rewound.Groups {
+		for _, id := range groups {
 			again.Groups = append(again.Groups, flow.QuotePattern(id))
 		}
 	}
