@@ -99,11 +99,25 @@ func idleGroupsWrittenAlone(out *apply.Outcome, running []string) (written []str
 }
 
 func askWhetherMoving(p *plan.Plan, groups string) []step {
+	yes := fmt.Sprintf("Yes: start them on %s, add the groups to MirrorMaker 2's groups.exclude, and declare that home "+
+		"(mm2doctor explain home)", p.To.Alias)
+	if p.Direction == "reverse" { // the flow from their new home has to cover them again
+		yes = fmt.Sprintf("Yes: start them on %s%s, and declare that home (mm2doctor explain home). If a flow %s->%[1]s syncs "+
+			"group offsets, add the groups to its groups.exclude", p.To.Alias, returnedTopicsHint(p), p.From.Alias)
+	}
 	return []step{{text: fmt.Sprintf("are %s moving to %s?", groups, p.To.Alias), answers: []string{
-		fmt.Sprintf("No: if you stopped their consumers on %s, start them there again", p.From.Alias),
-		fmt.Sprintf("Yes: start them on %s, add the groups to MirrorMaker 2's groups.exclude, and declare that home "+
-			"(mm2doctor explain home)", p.To.Alias),
+		fmt.Sprintf("No: if you stopped their consumers on %s, start them there again", p.From.Alias), yes,
 	}}}
+}
+
+// returnedTopicsHint is empty unless a failback has set offsets in a topic that was replicated back under a longer name.
+func returnedTopicsHint(p *plan.Plan) string {
+	for _, r := range p.Rows() {
+		if len(r.TargetTopic) > len(r.Topic) {
+			return fmt.Sprintf(", subscribed to both names of each topic (%s and %s)", r.TargetTopic, r.Topic)
+		}
+	}
+	return ""
 }
 
 // isPlainSuccess reports whether every offset was either written by this run or already correct.

@@ -106,6 +106,16 @@ func TestNextStepAsksWhetherTheGroupsMove(t *testing.T) {
 	}
 }
 
+func TestNextStepOfAFailbackKeepsTheGroupsInTheirOwnFlow(t *testing.T) {
+	back := &plan.Plan{Direction: "reverse", From: plan.Cluster{Alias: "b"}, To: plan.Cluster{Alias: "a"},
+		Groups: []plan.Group{{Rows: []plan.Row{{Topic: "a.orders", TargetTopic: "orders"}, {Topic: "orders", TargetTopic: "b.orders"}}}}}
+	const want = "Yes: start them on a, subscribed to both names of each topic (b.orders and orders), and declare that home " +
+		"(mm2doctor explain home). If a flow b->a syncs group offsets, add the groups to its groups.exclude"
+	if got := askWhetherMoving(back, "the groups")[0].answers[1]; got != want {
+		t.Error(got)
+	}
+}
+
 func TestOutcomeSummaryLine(t *testing.T) {
 	for _, tt := range []struct {
 		o    apply.Outcome
