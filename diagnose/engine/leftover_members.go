@@ -37,7 +37,9 @@ func modelWithoutLeftoverMembers(s *snapshot.Snapshot, o Options) (*flow.Model, 
 		})
 	}
 	if len(notes) > 0 {
-		model = newModel(s, o)
+		model = flow.NewModel(s)
+		model.DisregardsMembers = true
+		model = withOptions(model, o)
 	}
 	return model, notes
 }

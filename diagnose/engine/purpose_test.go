@@ -128,7 +128,11 @@ func TestFlowThatIsBeingLeft(t *testing.T) {
 				s.leaveRecords()
 				s.silenceFor(10 * minute)
 			},
-			"being-left", finding.VerdictBroken, gate.ProductionMoved, "40 unreplicated records",
+			"being-left", finding.VerdictDegraded, gate.ProductionMoved, "",
+		},
+		"a finished migration in dedicated mode": {
+			func(s leftFlow) { s.consumeOnTarget(); s.produceOnTarget(); s.silenceFor(10 * minute) },
+			"being-left", finding.VerdictHealthy, unasked, "",
 		},
 		"a failover has left records, and the homes are declared": {
 			func(s leftFlow) {
@@ -141,7 +145,7 @@ func TestFlowThatIsBeingLeft(t *testing.T) {
 			"being-left", finding.VerdictDegraded, unasked, "never receive these records",
 		},
 		"a crash beside a test that produces too": {
-			func(s leftFlow) { s.consumeOnTarget(); s.produceOnTarget(); s.silenceFor(10 * minute) },
+			func(s leftFlow) { s.join(0); s.consumeOnTarget(); s.produceOnTarget(); s.silenceFor(10 * minute) },
 			"being-left", finding.VerdictBroken, gate.ProductionMoved, "no unreplicated record",
 		},
 		"a declared home gives a group no offset": {

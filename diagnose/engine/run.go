@@ -72,8 +72,10 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 }
 
 // newModel returns the model of a snapshot, with the groups selected that the run is about.
-func newModel(s *snapshot.Snapshot, o Options) *flow.Model {
-	model := flow.NewModel(s)
+func newModel(s *snapshot.Snapshot, o Options) *flow.Model { return withOptions(flow.NewModel(s), o) }
+
+// withOptions also selects the groups, which already depends on each flow's purpose.
+func withOptions(model *flow.Model, o Options) *flow.Model {
 	model.StateFile, model.LagHistory = o.StateFile, o.LagHistory
 	model.IsForMove = o.IsForMove
 	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one

@@ -28,7 +28,7 @@ func RecordFailoverStep(f *flow.Flow) ManualStep {
 		dir = f.Moves.Dir
 	}
 	return ManualStep{
-		Text:    "record the failover; this changes no offset, and leads to the way back",
+		Text:    "once " + f.Source + " has been back for a minute, record the failover; this changes no offset, and leads to the way back",
 		Command: waveCommand(f, "failover", dir, "--flow "+finding.ShellQuote(f.Source+":"+f.Target)+" --accept already-moved"),
 		Undo:    finding.UndoNotNeeded,
 	}

@@ -35,6 +35,8 @@ type Model struct {
 	// IsForMove is set if the diagnosis precedes a move. A move sets every offset of its groups, leftovers too, and
 	// waits for MirrorMaker 2 by its own rules.
 	IsForMove bool
+	// DisregardsMembers is set if groups are taken for empty, because their members may have died with their cluster.
+	DisregardsMembers bool
 
 	coverage collected.Coverage
 }

@@ -55,10 +55,12 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 	return r
 }
 
-// mayHaveCrashedBesideTest reports whether nothing but activity on the target suggests that a silent process was stopped on
-// purpose. Unlike a connector's state or a disabled flow, silence is also what a crash leaves, and a test may produce too.
+// mayHaveCrashedBesideTest reports whether a silent process may not have been stopped on purpose. Unlike a connector's state or
+// a disabled flow, silence is also what a crash leaves. A test may produce too, so the target's own records count only if the
+// groups are certain to have no members on the source.
 func mayHaveCrashedBesideTest(f *flow.Flow, d *Departure) bool {
-	return !activity.StatusOf(f).IsSwitchedOff() && !d.IsConfirmed && !MayHaveLostSource(f)
+	haveApplicationsMoved := d.HasOwnRecords && !f.Model.DisregardsMembers
+	return !activity.StatusOf(f).IsSwitchedOff() && !d.IsConfirmed && !haveApplicationsMoved && !MayHaveLostSource(f)
 }
 
 // groupsWithoutOffsets returns those of the groups that are known to have neither members nor offsets on the target.
