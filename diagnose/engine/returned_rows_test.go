@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -75,6 +76,36 @@ func TestWhatDoesNotVouchForAStandbyOffset(t *testing.T) {
 			IsExact: true, EvidenceLevel: "assumed", Assumptions: tc.assumptions, Time: s.TakenAt}}
 		if r, _ := Run(s, Options{}); r.Summary.Outcome != tc.outcome {
 			t.Errorf("%s: %s, want %s: %s", name, r.Summary.Outcome, tc.outcome, r.Summary.Text)
+		}
+	}
+}
+
+func stopConnectorsOf(f *snapshot.Flow) {
+	f.Tasks = snapshot.KnownFact([]snapshot.TaskStatus{
+		{Connector: flow.SourceConnectorClass, Task: -1, State: snapshot.Stopped},
+		{Connector: flow.CheckpointConnectorClass, Task: -1, State: snapshot.Stopped},
+	})
+}
+
+// A state file cannot get the offset that it lacks once the opposite flow is stopped, so asking for one would never end.
+func TestGroupMustCatchUpInATopicOfAStoppedFlow(t *testing.T) {
+	s := withStandbyOffset(t, -1)
+	s.Flows[0].StateWrittenAt = s.TakenAt
+	stopConnectorsOf(&s.Flows[1])
+	r, _ := Run(s, Options{})
+	if f := flows.FindingOf(r, "MM2D-216"); f == nil || !strings.HasPrefix(f.Fixes[0].Text, "Let the group catch up in b.orders, or delete it on a") {
+		t.Errorf("%+v", f)
+	}
+}
+
+func TestStoppedConnectorAfterAFailbackLeadsToTheWayBack(t *testing.T) {
+	for _, moves := range []*snapshot.RecordedMoves{nil, {Returned: []string{"billing"}}} {
+		s := workingFlow(t)
+		s.Flows[0].Moves = moves
+		stopConnectorsOf(&s.Flows[0])
+		r, _ := Run(s, Options{})
+		if text := flows.FindingOf(r, "MM2D-112").Fixes[0].Text; strings.Contains(text, "cutover status") != (moves != nil) {
+			t.Errorf("with the history %v: %s", moves, text)
 		}
 	}
 }

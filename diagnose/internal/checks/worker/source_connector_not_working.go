@@ -124,6 +124,9 @@ func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
 		text := "Resume the connector."
+		if f.Moves != nil && len(f.Moves.Returned) > 0 {
+			text += " If it was stopped for the last failover or failback, follow mm2doctor cutover status instead, which has all steps."
+		}
 		return repair.MM2Fix(text, resumeWaitMs(f), repair.ResumeStep(flow.SourceConnectorClass))
 	}
 	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
