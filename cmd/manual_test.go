@@ -44,7 +44,8 @@ var setupCommands = map[string][]string{
 
 // nonZeroExits maps a substring of a command to its exit code, for commands that do not exit with 0 on healthy clusters.
 var nonZeroExits = map[string]int{
-	"--offline": exit.Incomplete, // the pasted output contains no checkpoints
+	"--offline":     exit.Incomplete, // the pasted output contains no checkpoints
+	"already-moved": exit.Refused,    // no group has failed over
 }
 
 // manualPages returns the paths of the README and all pages, except the index and those of the codes.

@@ -111,9 +111,11 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 		return problem.Usagef("--consumers-only leaves the producers on the source, which --source-lost says is gone; omit one of them")
 	case o.ConsumersOnly && o.Drill:
 		return problem.Usagef("a drill moves neither consumers nor producers; omit --consumers-only")
-	case o.accepts(cutover.AcceptAlreadyMoved) && (o.Reverse || o.SourceLost || o.Drill || o.ConsumersOnly || len(accepted) > 1):
+	case o.accepts(cutover.AcceptAlreadyMoved) && (o.Reverse || o.SourceLost || o.Drill || o.ConsumersOnly):
 		return problem.Usagef("--accept already-moved only records an earlier failover, and reads both clusters; omit --reverse, " +
-			"--source-lost, --drill, --consumers-only and any other --accept")
+			"--source-lost, --drill and --consumers-only")
+	case o.accepts(cutover.AcceptAlreadyMoved) && (o.accepts(cutover.AcceptRealMove) || o.accepts(cutover.AcceptWasDrill)):
+		return problem.Usagef("--accept: real-move and was-drill are about a move that is recorded already; omit them, or already-moved")
 	case o.accepts(cutover.AcceptRealMove) && o.accepts(cutover.AcceptWasDrill):
 		return problem.Usagef("--accept: a move was either real or a drill; omit real-move or was-drill")
 	case o.accepts(cutover.AcceptReplayed) && o.accepts(cutover.AcceptNoReplay):

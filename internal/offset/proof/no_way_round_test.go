@@ -18,6 +18,7 @@ func TestOnlyTheseFunctionsGetPastTheChecker(t *testing.T) {
 	want := []string{
 		"plan/row.go SetOffset sets TargetOffset",
 		"planner/actions.go refuse sets TargetOffset",                // to nil
+		"planner/from_journal.go keptByJournal makes a proof.Stored", // from the row of a certified plan
 		"planner/snapshot_comparisons.go setMatch sets TargetOffset", // of a snapshot, which is never committed
 		"render/positions.go positionsOf sets TargetOffset",          // copied from a row
 		"statefile/state.go Proof makes a proof.Stored",

@@ -43,8 +43,8 @@ func describeMoveTask(t *cutover.Task, o Options) string {
 			"A consumer that was killed counts as running until its session times out, by default after 45 s.",
 			groups, t.From, t.To)
 	case history.TaskMoveAgain:
-		return fmt.Sprintf("These groups have moved to %q, but consume only on %q: %s. Leave them running, "+
-			"and move them again:",
+		return fmt.Sprintf("These groups have moved to %q, but consume only on %q: %s. If they have failed over without cutover, "+
+			"mm2doctor diagnose shows how to record that. Otherwise leave them running, and move them again:",
 			t.To, t.From, groups)
 	case history.TaskSetOffsets:
 		return fmt.Sprintf("These groups lack offsets that they need on %q: %s. Set the offsets again before you "+

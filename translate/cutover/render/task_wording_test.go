@@ -31,3 +31,13 @@ func TestEveryTaskKindHasWording(t *testing.T) {
 		}
 	}
 }
+
+func TestGroupsOnTheWrongClusterMayHaveFailedOver(t *testing.T) {
+	task := &cutover.Task{}
+	task.Kind, task.Groups, task.From, task.To = history.TaskMoveAgain, []string{"billing"}, "b", "a"
+	const want = `These groups have moved to "a", but consume only on "b": billing. If they have failed over without cutover, ` +
+		"mm2doctor diagnose shows how to record that. Otherwise leave them running, and move them again:"
+	if got := describeMoveTask(task, Options{}); got != want {
+		t.Error(got)
+	}
+}
