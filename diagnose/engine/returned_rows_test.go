@@ -93,7 +93,7 @@ func TestGroupMustCatchUpInATopicOfAStoppedFlow(t *testing.T) {
 	s.Flows[0].StateWrittenAt = s.TakenAt
 	stopConnectorsOf(&s.Flows[1])
 	r, _ := Run(s, Options{})
-	if f := flows.FindingOf(r, "MM2D-216"); f == nil || !strings.HasPrefix(f.Fixes[0].Text, "Let the group catch up in b.orders, or delete it on a") {
+	if f := flows.FindingOf(r, "MM2D-216"); f == nil || !strings.HasPrefix(f.Fixes[0].Text, "Let the group catch up in b.orders.") {
 		t.Errorf("%+v", f)
 	}
 }

@@ -60,10 +60,23 @@ func (p stoppedGroups) Finding() *finding.Finding {
 	fd.Cause = "the group had checkpoints before, but now " + fd.Cause
 	fd.Consequence = "The group's offsets on " + p.excluded.flow.Target + " have stopped advancing. After a " +
 		"failover, everything that the group has consumed since then is delivered again."
+	if f := p.excluded.flow; p.lacksTopics() {
+		fd.Consequence = fmt.Sprintf("%s also excludes the group's topics, so %s gets neither new records nor offsets. A failover "+
+			"would lose those records.", f.Name(), f.Target)
+	}
 	return fd
 }
 
+// lacksTopics reports whether the flow no longer replicates a topic of the groups either, as after a failback with kept names.
+func (p stoppedGroups) lacksTopics() bool {
+	isStopped := func(id string) bool { return sorted.Contains(p.excluded.ids, id) }
+	return slices.ContainsFunc(residence.GroupsWithoutStandby(p.excluded.flow), isStopped)
+}
+
 func (p stoppedGroups) Fixes(m check.MergedFinding) []repair.Fix {
+	if wayBack := p.wayBackFix(); wayBack != nil && p.lacksTopics() { // the group filter alone would end the warning, and not the risk
+		return wayBack
+	}
 	intended := repair.Fix{
 		Mode:    mm2.ModeKafka,
 		Text:    "If the group will not fail over, delete it on " + m.Flow.Target + ", so that nobody relies on its old offsets.",

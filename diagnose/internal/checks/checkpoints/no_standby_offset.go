@@ -13,8 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -94,9 +92,9 @@ func (p unprotectedOffsets) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	hasOppositeEnded := f.ReverseFlow() == nil || activity.StatusOf(f.ReverseFlow()).IsSwitchedOff()
 	if offsetbounds.HasFreshState(f) && hasOppositeEnded {
-		text := fmt.Sprintf("Let the group catch up in %s, or delete it on %s if it is abandoned. Without the flow that wrote "+
-			"this topic, not every offset in it can be translated.", row.Topic, f.Source)
-		return []repair.Fix{{Mode: mm2.ModeKafka, Text: text, Steps: []repair.Step{showLag}, Effects: repair.OnGroups(gate.Delete, f.Source, row.Group)}}
+		text := fmt.Sprintf("Let the group catch up in %s. Without the flow that wrote this topic, not every offset "+
+			"in it can be translated.", row.Topic)
+		return repair.KafkaFix(text, 0, showLag)
 	}
 	const save = "Keep a state file, give it to diagnose too, and fail over with mm2doctor cutover."
 	follow := "So that consumers can simply start on " + f.Target + ", run mm2doctor follow instead of MirrorMaker 2's " +

@@ -31,7 +31,7 @@ func (p leftByFailover) Finding() *finding.Finding {
 }
 
 func (p leftByFailover) Fixes(m check.MergedFinding) []repair.Fix {
-	text := fmt.Sprintf("Let the groups consume past these records on %s, which still has them. Delete a group that is no "+
-		"longer needed. MirrorMaker 2 needs no change.", m.Flow.Source)
+	text := fmt.Sprintf("Let the groups consume past these records on %s, which still has them. MirrorMaker 2 needs "+
+		"no change.", m.Flow.Source)
 	return repair.KafkaFix(text, 0)
 }
