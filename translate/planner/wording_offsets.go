@@ -68,11 +68,12 @@ func (n notReplicatedBack) describe(d *Draft) message {
 	if n.Syncs.IsFailback {
 		lack = fmt.Sprintf("%s, whether or not group %s has consumed them, are not on %s", records, n.groupID(), d.to.Alias)
 	}
-	return message{
-		reason: lack + ": " + n.found.Reason,
-		fix: advise("wait until they are replicated back, then plan again; "+
-			"records produced on %s to a topic that no flow replicates back will never arrive", d.from.Alias),
+	fix := advise("wait until they are replicated back, then plan again; "+
+		"records produced on %s to a topic that no flow replicates back will never arrive", d.from.Alias)
+	if d.sel.Reverse && d.sel.Move == nil {
+		fix.text += ". To set up such a flow, see mm2doctor explain way-back"
 	}
+	return message{reason: lack + ": " + n.found.Reason, fix: fix}
 }
 
 func (m mayBeMisplaced) describe(*Draft) message {
