@@ -3,9 +3,7 @@ package cutover
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -13,13 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
-	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // Groups can fail over without cutover: with translate, or from the offsets that MirrorMaker 2 has synced. The way back needs
@@ -28,6 +22,7 @@ import (
 // recordEarlierFailover adds a finished failover to the wave. It changes no offset.
 func (r *runner) recordEarlierFailover(ctx context.Context) error {
 	started := r.Now().UTC()
+	r.wave.IsConsumersOnly = false // the producers have lost their cluster too
 	r.readPair(ctx)
 	if err := r.checkPairOfEarlierFailover(); err != nil {
 		return err
@@ -45,19 +40,24 @@ func (r *runner) recordEarlierFailover(ctx context.Context) error {
 		return err
 	}
 	ends, err := r.findEndsAtFailover(ctx, ready)
-	if err != nil || r.DryRun {
+	if err != nil {
 		return err
 	}
+	// A commit on the returned source looks like one from before the failover, and the failback starts the group there.
+	ready.notef("The groups' offsets on %q count as consumed. If a test consumer or a reset has raised one since the failover, "+
+		"set it back first, or the group will skip those records.", r.fromInfo.Alias)
+	if r.report(Event{Kind: EventRecording, Readiness: ready}); r.DryRun {
+		return nil
+	}
 
-	question := fmt.Sprintf("No offset changes. Record that %s failed over from %s, and that production runs",
-		flow.JoinTruncated(ready.Groups, 5), r.fromInfo.Alias)
+	const question = "No offset changes. Record that production runs"
 	if r.Confirm != nil {
 		if err := r.Confirm(ctx, question, r.toInfo); err != nil {
 			return err
 		}
 	}
-	ready.plan = planOfEarlierFailover(ready.plan, ends)
-	return r.saveEarlierFailover(r.newEarlierFailover(ready, started, ends, onTarget), ready.plan, ends)
+	ready.plan = planOfEarlierFailover(ready.plan, ends.highest)
+	return r.saveEarlierFailover(r.newEarlierFailover(ready, started, ends.lowest, onTarget), ready.plan, ends.lowest)
 }
 
 // checkPairOfEarlierFailover refuses the flows under which the logs no longer show where the failover happened.
@@ -104,12 +104,17 @@ func (r *runner) selectMovedSet(ctx context.Context, ready *Readiness, view *sou
 		return nil, err
 	}
 	if stayed := without(selected.Groups, moved); len(stayed) > 0 {
-		ready.notef("%s had no offsets on %q, and is not part of the failover", flow.JoinTruncated(stayed, 5), r.toInfo.Alias)
+		ready.notef("These groups have no offsets on %q, and are left out: %s.", r.toInfo.Alias, flow.JoinTruncated(stayed, 5))
+	}
+	if idle := filter(moved, func(id string) bool { return !onTarget[id].IsRunning() }); len(idle) > 0 {
+		ready.notef("These groups have no members on %q: %s. Their offsets there count as consumed; if a test has left them, "+
+			"add --exclude-group.", r.toInfo.Alias, flow.JoinTruncated(idle, 5))
 	}
 	topics := selected.Topics
 	if len(sel.Groups)+len(sel.Topics) == 0 {
 		topics = append(topics, r.replicatedTopics()...)
 	}
+	ready.notef("If producers write to other topics on %q, add each with --topic on the way back.", r.toInfo.Alias)
 	ready.Set = view.setOf(moved, topics)
 	r.takesAll = !slices.ContainsFunc(without(slices.Collect(maps.Keys(view.topicsOf)), moved), isOnSource)
 	return onTarget, nil
@@ -117,6 +122,10 @@ func (r *runner) selectMovedSet(ctx context.Context, ready *Readiness, view *sou
 
 // checkProductionHasMoved refuses to record what the clusters contradict: a test on the standby is no failover.
 func (r *runner) checkProductionHasMoved(ctx context.Context, groups []string, onTarget map[string]apply.LiveGroup) error {
+	if drilled := filter(groups, r.history.IsInDrill); len(drilled) > 0 {
+		return refusef("the offsets of %s on %q are those of a drill; nothing was recorded. Leave these groups out with "+
+			"--exclude-group, or see mm2doctor cutover status", flow.JoinTruncated(drilled, 5), r.toInfo.Alias)
+	}
 	onSource, err := r.from.groups(ctx, groups)
 	if err != nil {
 		return err
@@ -140,68 +149,6 @@ func hasRunOn(g apply.LiveGroup) bool {
 		}
 	}
 	return g.IsRunning() || g.ProtocolType != ""
-}
-
-// findEndsAtFailover returns, by target topic, the log end offsets at which the replicated records ended. Under another name
-// than on the source, only MirrorMaker 2 writes a topic. Under the same name, the producers' records follow, so it translates the
-// source's log end offset: that stops before the first record which only the target has.
-func (r *runner) findEndsAtFailover(ctx context.Context, ready *Readiness) (map[string][]int64, error) {
-	var shared, renamed []string
-	for _, t := range topicMoves(ready.plan) {
-		if t.Topic == t.TargetTopic {
-			shared = append(shared, t.Topic)
-		} else {
-			renamed = append(renamed, t.TargetTopic)
-		}
-	}
-	ends, targetErr := r.to.endsOfExisting(ctx, slices.Concat(shared, renamed))
-	sourceEnds, sourceErr := r.from.endsOfExisting(ctx, filter(shared, func(topic string) bool { return ends[topic] != nil }))
-	if err := cmp.Or(targetErr, sourceErr); err != nil || len(sourceEnds) == 0 {
-		return ends, err
-	}
-	for topic := range sourceEnds {
-		clear(ends[topic]) // a partition without a safe translation returns from its start
-	}
-	p, err := r.translateLogEnds(ctx, sourceEnds)
-	if err != nil {
-		return nil, err
-	}
-	var inexact []string
-	for _, row := range p.Rows() {
-		isSafe := row.HasAcceptedOffset() && row.Level != proof.Unverified && row.Skipped == 0
-		if isSafe && int(row.Partition) < len(ends[row.Topic]) {
-			ends[row.Topic][row.Partition] = *row.TargetOffset
-		}
-		if !isSafe || row.Basis != plan.ByRecords || row.Duplicates > 0 {
-			inexact = append(inexact, row.Topic)
-		}
-	}
-	if len(inexact) > 0 {
-		ready.notef("In %s, older records than those produced since the failover may be replicated back, as duplicates",
-			flow.JoinTruncated(sorted.Set(inexact), 5))
-	}
-	return ends, nil
-}
-
-// translateLogEnds accepts any number of duplicates, and none of the run's flags that allow a skip.
-func (r *runner) translateLogEnds(ctx context.Context, ends map[string][]int64) (*plan.Plan, error) {
-	sel := planner.Selection{Options: plan.Options{MaxDuplicates: math.MaxInt64}}
-	for _, topic := range slices.Sorted(maps.Keys(ends)) {
-		for id, end := range ends[topic] {
-			at := kafka.TopicPartition{Topic: topic, Partition: int32(id)}
-			sel.GrouplessOffsets = append(sel.GrouplessOffsets, plan.GrouplessOffset{TopicPartition: at, Offset: end})
-		}
-	}
-	s := r.Session.Fork()
-	defer s.Close()
-	o := r.planningOptions()
-	keepOnlyFlow(s, o.Flow)
-	pl, err := operations.NewPlanner(ctx, s, o)
-	if err != nil {
-		return nil, err
-	}
-	p, _, err := pl.Plan(ctx, sel)
-	return p, err
 }
 
 // planOfEarlierFailover keeps of a plan what a failback reads: each group's partitions, its offsets on the source, and where the

@@ -26,7 +26,8 @@ const (
 	EventFinished  EventKind = "finished"
 	EventRemaining EventKind = "remaining" // changes to MirrorMaker 2 that the move still needs
 	EventGivenUp   EventKind = "given-up"
-	EventAnswered  EventKind = "answered" // the run has only recorded a replay, or that it is declined
+	EventRecording EventKind = "recording" // an earlier failover is about to be recorded
+	EventAnswered  EventKind = "answered"  // the run has only recorded a replay, or that it is declined
 )
 
 // Event reports the progress of a move. Its pointers are valid only during the call of Run.Report.

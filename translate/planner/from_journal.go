@@ -83,7 +83,7 @@ func (d *Draft) keptByJournal(x *rowDraft, t *TranslationResult, c *choice) *cho
 // nil if a later journal has found the group at a lower source offset.
 func (d *Draft) journalOfCurrentCommit(x *rowDraft) *JournaledOffset {
 	row, g := x.row, x.owner
-	if row.CurrentCommit == nil || g.isShare || g.group.TargetGroup != g.group.Group {
+	if row.CurrentCommit == nil || row.SourceCommit == nil || g.isShare || g.group.TargetGroup != g.group.Group {
 		return nil
 	}
 	all := d.journaled[rowKey{x.groupID(), row.Topic, row.Partition}]

@@ -70,6 +70,8 @@ func (c *Checklist) Print(e cutover.Event) {
 	switch e.Kind {
 	case cutover.EventBlocked:
 		_ = writeReadiness(c.Out, e.Readiness, c.Options, c.obstaclePreface(e.Readiness), c.offerToMoveOthers(e)...)
+	case cutover.EventRecording:
+		printEarlierFailover(out, e.Readiness, c.Options)
 	case cutover.EventRemaining:
 		if isUrgent := e.Wave.LastMove().IsFailover(); !isUrgent && !c.Verbose {
 			c.remaining = e.Tasks
@@ -86,6 +88,16 @@ func (c *Checklist) Print(e cutover.Event) {
 		c.printStep(stepWriter{out, e.Time, c.isLog()}, e)
 	}
 	_ = out.Flush(c.Out)
+}
+
+// printEarlierFailover shows what would be recorded, and on which assumptions.
+func printEarlierFailover(out *layout.FieldWriter, ready *cutover.Readiness, o Options) {
+	out.Headline("PLAN", term.StylePlain, fmt.Sprintf("record a failover from %q to %q", ready.From.Alias, ready.To.Alias))
+	out.Field(layout.Field{Label: "groups", Text: o.names(ready.Groups)})
+	out.Field(layout.Field{Label: "topics", Text: o.names(ready.Topics)})
+	for _, note := range ready.Notes {
+		out.Field(layout.Field{Label: "note", Text: note})
+	}
 }
 
 // obstaclePreface is needed because the steps of a fix may stop a connector or an application.

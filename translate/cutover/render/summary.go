@@ -56,10 +56,7 @@ func (c *Checklist) newsFields(m *history.Move) []layout.Field {
 
 func (c *Checklist) newMeasurements(m *history.Move, _ Options) (fields []layout.Field) {
 	if m.IsRecordedLater {
-		for _, note := range m.Notes {
-			fields = append(fields, layout.Field{Label: "note", Text: note})
-		}
-		return fields
+		return nil
 	}
 	if !c.hasShownPlan && mayLeaveRecords(m.Offsets) {
 		fields = append(fields, rpoField(m, c.Options))
