@@ -113,6 +113,9 @@ func (p excludedGroups) Finding() *finding.Finding {
 		Consequence: "The group gets no checkpoints and no offsets on " + f.Target +
 			", so after a failover it would not resume where it stopped.",
 	}
+	if p.lacksTopics() {
+		fd.Consequence = p.describeLackOfTopics()
+	}
 	if hasNoOffsets(f.Src, p.ids[0]) {
 		fd.Cause += ". The group has not committed an offset either, so there is nothing to sync yet"
 	}
@@ -126,6 +129,9 @@ func (p excludedGroups) Finding() *finding.Finding {
 }
 
 func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
+	if p.needsWayBack() {
+		return p.wayBackFix()
+	}
 	f := p.flow
 	text := "Change the group filter so that the group is no longer excluded" +
 		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
