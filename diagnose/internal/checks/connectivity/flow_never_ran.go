@@ -33,7 +33,8 @@ func isReachableDedicatedOrStrimzi(_ *flow.Model, s flow.CheckSubject) bool {
 func findFlowThatNeverRan(f *flow.Flow) check.Problem {
 	reason := f.RunningConfig.Reason()
 	lacksConfigTopic := reason != nil && reason.Code == snapshot.ReasonNoOrigin
-	lacksSyncsTopic := f.Syncs.Absent() && !f.MisplacedSyncsTopic.Known()
+	mayBeMisplaced := f.MisplacedSyncsTopic.Known() || f.MisplacedSyncsTopic.Reason().IsRequestFailure()
+	lacksSyncsTopic := f.Syncs.Absent() && !mayBeMisplaced
 	if !lacksConfigTopic || !lacksSyncsTopic || !f.CheckpointSummary.Absent() {
 		return nil
 	}

@@ -72,7 +72,8 @@ func findLocationMismatch(f *flow.Flow) check.Problem {
 	if other.Records == 0 || !isSyncsTopicEmptyOrAbsent(f) {
 		return nil
 	}
-	if reverseFlowWritesSyncsOn(f, other.Cluster) || runsWithExpectedLocation(f) {
+	mayBeOfUnreadFlow := other.Cluster == f.Target && hasReverseFlow(f).Reason().IsRequestFailure()
+	if reverseFlowWritesSyncsOn(f, other.Cluster) || mayBeOfUnreadFlow || runsWithExpectedLocation(f) {
 		return nil
 	}
 	if c := f.CheckpointSummary.OrZero(); c.Records > 0 && c.LastRecordTime > syncsTopicOf(f).LastRecordTime {
