@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -85,7 +86,7 @@ func TestKnockOut(t *testing.T) {
 				undo()
 				for code, places := range flows.IndexSeverities(r) {
 					for pl, sev := range places {
-						if sev == finding.Error && before[code][pl] < finding.Warning {
+						if sev == finding.Error && before[code][pl] < finding.Warning && !wasGapOfGroup(before, code, pl) {
 							t.Errorf("without %s: a new error %v of %v", fact.path, code, pl)
 						}
 					}
@@ -104,6 +105,16 @@ func TestKnockOut(t *testing.T) {
 			}
 		})
 	}
+}
+
+// wasGapOfGroup reports whether a partition's gap was an error already, under the name of a group that has yet to consume it.
+func wasGapOfGroup(before flows.SeverityIndex, code finding.Code, partition flows.SubjectKey) bool {
+	for subject, severity := range before[codes.RecordsDropped] {
+		if subject.Group = ""; code == codes.RecordsDropped && subject == partition && severity == finding.Error {
+			return true
+		}
+	}
+	return false
 }
 
 // lacksOptionalFact reports whether the only fault in base is one that needs ACLs or topic settings, and r says that
