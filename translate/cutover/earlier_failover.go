@@ -43,7 +43,7 @@ func (r *runner) recordEarlierFailover(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// A commit on the returned source looks like one from before the failover, and the failback starts the group there.
+	// Commit times do not show every later commit: a rebalance on the target hides when the group came, and they may be unreadable.
 	ready.notef("The groups' offsets on %q count as consumed. If a test consumer or a reset has raised one since the failover, "+
 		"set it back first, or the group will skip those records.", r.fromInfo.Alias)
 	if r.report(Event{Kind: EventRecording, Readiness: ready}); r.DryRun {
@@ -138,7 +138,7 @@ func (r *runner) checkProductionHasMoved(ctx context.Context, groups []string, o
 		return refusef("no selected group has run on %q; nothing was recorded. Start the consumers there first, or move "+
 			"the groups without --accept %s", r.toInfo.Alias, AcceptAlreadyMoved)
 	}
-	return nil
+	return r.refuseCommitsAfterFailover(ctx, groups)
 }
 
 // hasRunOn takes a group's state on one cluster. Consumers that use assign() are no members, but commit a leader epoch (KIP-320).

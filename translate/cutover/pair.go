@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
@@ -147,10 +148,28 @@ func (r *route) readFlows(ctx context.Context) history.FlowsBySource {
 
 // readFlowsWithGroups is like readFlows, but also reads all consumer groups if withGroups is set.
 func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) history.FlowsBySource {
+	return r.readFlowsWith(ctx, func(request *collect.Request) {
+		request.GroupFilter = func(string) bool { return withGroups }
+	})
+}
+
+// readFlowsWithCommitTimes is like readFlows, but also reads some groups, with the times of their commits on both clusters.
+func (r *route) readFlowsWithCommitTimes(ctx context.Context, groups []string) history.FlowsBySource {
+	wanted := sorted.Set(groups)
+	return r.readFlowsWith(ctx, func(request *collect.Request) {
+		request.GroupFilter = func(group string) bool {
+			_, isWanted := slices.BinarySearch(wanted, group)
+			return isWanted
+		}
+		request.TimedGroups = func(string) []string { return wanted }
+	})
+}
+
+func (r *route) readFlowsWith(ctx context.Context, selectGroups func(*collect.Request)) history.FlowsBySource {
 	s := r.Session.Fork()
 	defer s.Close()
 	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
-	s.Request.GroupFilter = func(string) bool { return withGroups }
+	selectGroups(&s.Request)
 	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
 		if !r.isConnectedTo(alias) {
 			s.MarkClusterLost(alias)
