@@ -41,20 +41,25 @@ func DeletionOfTopics(c *flow.Cluster, topics ...string) (effects []gate.Effect)
 	return effects
 }
 
-func (s ManualStep) effects(*flowModel) []gate.Effect { return s.Effects }
+func (s ManualStep) effects(m *flowModel) []gate.Effect { return m.withOtherFlows(s.Effects) }
 
 func (s StopStep) effects(m *flowModel) []gate.Effect      { return OnConnectors(gate.Stop, m.Flow, s...) }
 func (s StopTasksStep) effects(m *flowModel) []gate.Effect { return StopStep(s).effects(m) }
-func (s StartStep) effects(m *flowModel) []gate.Effect     { return m.starting(gate.Start, s) }
+func (s StartStep) effects(m *flowModel) []gate.Effect     { return m.startingProcess(gate.Start, s) }
 func (s ResumeStep) effects(m *flowModel) []gate.Effect {
 	return m.starting(gate.Start, []string{string(s)})
 }
 func (s RestartStep) effects(m *flowModel) []gate.Effect {
-	return m.starting(gate.Restart, s.restarted(m))
+	return m.startingProcess(gate.Restart, s.restarted(m))
 }
 
 func (UpgradeStep) effects(m *flowModel) []gate.Effect {
-	return m.starting(gate.Restart, slices.DeleteFunc(slices.Clone(flow.SourceAndCheckpointConnectors), m.lacks))
+	return m.startingProcess(gate.Restart, slices.DeleteFunc(slices.Clone(flow.SourceAndCheckpointConnectors), m.lacks))
+}
+
+// startingProcess is for a step that, in dedicated mode, starts the whole process.
+func (m *flowModel) startingProcess(action gate.Action, classes []string) []gate.Effect {
+	return append(m.starting(action, classes), m.restartOfOtherFlows()...)
 }
 
 // starting has no effect on a flow that an earlier step has disabled: its process starts without it.

@@ -17,6 +17,8 @@ type model struct {
 	changesDirection bool
 	// followsHistory is set if the recorded moves call for the fix.
 	followsHistory bool
+	// flowInQuestion is the flow that is being left, if the gate has asked which side is production. Otherwise it is nil.
+	flowInQuestion *flow.Flow
 
 	// unloaded is the last change to mm2.properties that a dedicated MirrorMaker 2 has not been restarted for, or nil.
 	unloaded     *settingChange

@@ -28,7 +28,7 @@ func RenderFixes(f *flow.Flow, lint Linter, fixes []Fix) []finding.Fix {
 		rendered := t.render(fix)
 		rendered.OnlyIf = t.conditions
 		if i == 0 && slices.ContainsFunc(t.conditions, gate.Condition.IsAboutProduction) {
-			askForProduction(&rendered, t.main.Flow, slices.ContainsFunc(fixes, isForMovedProduction))
+			askForProduction(&rendered, cmp.Or(t.main.model.flowInQuestion, t.main.Flow), slices.ContainsFunc(fixes, isForMovedProduction))
 		}
 		out = append(out, rendered)
 	}
@@ -163,7 +163,7 @@ func (t *trial) take(step Step, a action) {
 		instruction.Command = cmp.Or(shell.Inline(instruction.Program), instruction.Command)
 		instruction.UndoCommand = cmp.Or(shell.Inline(instruction.UndoProgram), instruction.UndoCommand)
 		if t.isPartial || a.isOptional {
-			instruction.Text = titleWithConditions(instruction)
+			instruction.Text = instruction.OnlyIf.Qualify(instruction.Text)
 		} else { // askFirst puts them before the whole fix
 			t.conditions, instruction.OnlyIf = t.conditions.With(instruction.OnlyIf...), nil
 		}

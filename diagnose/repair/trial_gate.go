@@ -18,7 +18,7 @@ func (m *flowModel) actionOf(step Step) action {
 	if changing, changes := resolved.(changingStep); changes && len(a.instructions) > 0 {
 		a.instructions[0].Effects = nil // a manual step comes with them
 		for _, effect := range changing.effects(m) {
-			a.declare(effect, m.factsAbout(effect))
+			m.declare(&a, effect)
 		}
 	}
 	if _, isCut := m.withoutMissingConnectors(step); isCut && !m.hasNeverHad(flow.CheckpointConnectorClass) {
@@ -27,13 +27,26 @@ func (m *flowModel) actionOf(step Step) action {
 	return a
 }
 
+// declare judges an effect by the facts of the flow that it acts on, which need not be the flow of the step.
+func (m *flowModel) declare(a *action, effect gate.Effect) {
+	affected := m.flowOf(effect)
+	if decision := a.declare(effect, affected.factsAbout(effect)); !decision.OnlyIf.IsAboutProduction() {
+		return
+	}
+	m.model.flowInQuestion = affected.Flow
+	if affected != m && effect.Action == gate.Restart {
+		a.note = strings.TrimSpace(a.note + " " + sharedProcessNote(affected.Flow))
+	}
+}
+
 // declare adds an effect to an action that has instructions, together with the gate's decision.
-func (a *action) declare(effect gate.Effect, facts gate.Facts) {
+func (a *action) declare(effect gate.Effect, facts gate.Facts) gate.Decision {
 	first, decision := &a.instructions[0], gate.Judge(effect, facts)
 	first.Effects, first.OnlyIf = append(first.Effects, effect), first.OnlyIf.With(decision.OnlyIf)
 	if decision.Refusal != gate.NotRefused {
 		a.objection = &objection{text: decision.Refusal.Explain(effect, facts)}
 	}
+	return decision
 }
 
 // withoutMissingConnectors narrows a step to the connectors that exist. If none does, it leaves the step for the gate to refuse.
@@ -64,9 +77,10 @@ func (m *flowModel) withoutMissingConnectors(step Step) (narrowed Step, isCut bo
 // judgeText passes the effects that a fix asks for in its text through the gate.
 func (t *trial) judgeText(effects []gate.Effect) *objection {
 	a := action{instructions: make([]finding.FixStep, 1)}
-	for _, effect := range effects {
-		a.declare(effect, t.main.factsAbout(effect))
+	for _, effect := range t.main.withOtherFlows(effects) {
+		t.main.declare(&a, effect)
 	}
+	t.notes = appendSentence(t.notes, a.note)
 	t.conditions = t.conditions.With(a.instructions[0].OnlyIf...)
 	return a.objection
 }
@@ -111,15 +125,6 @@ func askForProduction(fix *finding.Fix, f *flow.Flow, hasOtherAnswer bool) {
 		alternative := strings.TrimSpace(ifProductionMoved(f) + " " + fix.Parts.Alternative)
 		fix.Text, fix.Parts.Alternative = fix.TextWithout(fix.Parts.Alternative)+" "+alternative, alternative
 	}
-}
-
-// titleWithConditions is for a step whose conditions the text of a fix does not state.
-func titleWithConditions(step finding.FixStep) string {
-	title := step.Text
-	for _, c := range step.OnlyIf {
-		title = fmt.Sprintf("only if %s: %s", c, title)
-	}
-	return title
 }
 
 // ReviewFileFix passes a fix of check through the gate again, with what the clusters show. effects are those of its steps.

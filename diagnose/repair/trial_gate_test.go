@@ -104,3 +104,28 @@ func TestFirstACLOfAnOpenResourceIsNotAdded(t *testing.T) {
 		}
 	}
 }
+
+// oppositeOfFailedOverFlow returns b->a, beside an a->b that has failed over.
+func oppositeOfFailedOverFlow(mode mm2.DeploymentMode, file string) *flow.Flow {
+	return estate(mode, func(s *snapshot.Snapshot, f *snapshot.Flow) {
+		f.Moves = &snapshot.RecordedMoves{FailedOver: []string{"billing"}}
+		s.Flows = append(s.Flows, snapshot.Flow{Source: "b", Target: "a", Mode: mode, File: file, Policy: f.Policy, RunningConfig: configs("topics=audit")})
+	}).ReverseFlow()
+}
+
+func TestStartOfAProcessIsJudgedForEachOfItsFlows(t *testing.T) {
+	const note = "The process also starts a->b, unless the file has a->b.enabled = false."
+	const asked = "Which side is production? If production is still on a: Do it. " + note +
+		" If production has moved to b, do not start a->b, and leave the consumers on b as they are."
+	f, start := oppositeOfFailedOverFlow(mm2.ModeDedicated, ""), StartStep(flow.SourceAndCheckpointConnectors)
+	wantFix(t, try(f, start), asked, "start MirrorMaker 2")
+	wantFix(t, RenderFixes(f, nil, []Fix{{Text: "Do it.", Effects: OnFlow(gate.Start, f)}})[0], asked)
+	wantFix(t, try(f, DisableFlowStep()), "Do it. "+note, "disable b->a", "only if production is still on a: restart MirrorMaker 2")
+
+	if fix := try(f, stepOnFlow{f.ReverseFlow(), DisableFlowStep()}, start); len(fix.OnlyIf) > 0 {
+		t.Errorf("a disabled flow is taken to start: %s", fix.Text)
+	}
+	wantFix(t, try(f, ResumeStep(flow.SourceConnectorClass)), "Do it.", "resume")
+	wantFix(t, try(oppositeOfFailedOverFlow(mm2.ModeDedicated, "back.properties"), start), "Do it.", "start MirrorMaker 2")
+	wantFix(t, try(oppositeOfFailedOverFlow(mm2.ModeConnect, ""), RestartStep{flow.SourceConnectorClass}), "Do it.", "restart")
+}
