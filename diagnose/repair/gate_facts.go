@@ -50,7 +50,11 @@ func (m *flowModel) hasNeverHad(class string) bool {
 	return m.lacks(class) && m.CheckpointSummary.Absent()
 }
 
+// isKnownToRun is about the whole flow if class is empty.
 func (m *flowModel) isKnownToRun(class string) bool {
+	if class == "" {
+		return m.isKnownToRun(flow.SourceConnectorClass) && m.isKnownToRun(flow.CheckpointConnectorClass)
+	}
 	liveness := activity.StatusOf(m.Flow).Process
 	return liveness == activity.LivenessRunning && activity.ConnectorDownReason(m.Flow, class) == ""
 }

@@ -119,6 +119,10 @@ func (m *flowModel) setState(connectors []string, state snapshot.ConnectorState)
 	}
 }
 
+func (m *flowModel) isDisabledByFix() bool {
+	return m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] == "false"
+}
+
 func (m *flowModel) isDedicated() bool {
 	_, isDedicated := m.deployment.(dedicated)
 	return isDedicated
@@ -205,7 +209,7 @@ func (m *flowModel) editedFlows() []snapshot.Flow {
 	flows := m.Model.Snap.AllFlows()
 	own := &flows[slices.IndexFunc(flows, func(f snapshot.Flow) bool { return f.Name() == m.Name() })]
 	configs := own.EffectiveConfigs()
-	configs.Enabled = configs.Enabled && m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] != "false"
+	configs.Enabled = configs.Enabled && !m.isDisabledByFix()
 	configs.Source = m.editedEntries(flow.SourceConnectorClass, configs.Source)
 	configs.Checkpoint = m.editedEntries(flow.CheckpointConnectorClass, configs.Checkpoint)
 	own.RunningConfig = snapshot.KnownFact(configs)

@@ -17,7 +17,7 @@ import (
 // hasRestartedSourceTasks reports whether the steps so far make a source task begin again at its stored offsets.
 func (m *flowModel) hasRestartedSourceTasks() bool {
 	const source = flow.SourceConnectorClass
-	return slices.ContainsFunc(append(m.perConnector(source), m), func(own *flowModel) bool {
+	return !m.isDisabledByFix() && slices.ContainsFunc(append(m.perConnector(source), m), func(own *flowModel) bool {
 		for key := range own.settings {
 			if key.connector == source || key.connector == flow.WorkerComponent {
 				return true
@@ -31,8 +31,7 @@ func (m *flowModel) hasRestartedSourceTasks() bool {
 // offset syncs again.
 func (m *flowModel) hasRestartedCheckpointTasks() bool {
 	const checkpoint = flow.CheckpointConnectorClass
-	isSwitchedOff := m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] == "false" ||
-		m.settings[settingKey{checkpoint, mm2.KeyEmitCheckpointsEnabled}] == "false"
+	isSwitchedOff := m.isDisabledByFix() || m.settings[settingKey{checkpoint, mm2.KeyEmitCheckpointsEnabled}] == "false"
 	if m.isUpgraded || isSwitchedOff {
 		return false
 	}

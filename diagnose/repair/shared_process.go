@@ -46,7 +46,9 @@ func (m *flowModel) flowOf(e gate.Effect) *flowModel {
 	return m
 }
 
-// sharedProcessNote says why a fix for one flow depends on another, and how to do without that.
+// sharedProcessNote says why a fix for one flow depends on another, and how to do without that. A flow that emits heartbeats
+// keeps its worker, which first starts the tasks in its config topic.
 func sharedProcessNote(other *flow.Flow) string {
-	return fmt.Sprintf("The process also starts %s, unless the file has %[1]s.%s = false.", other.Name(), keyEnabled)
+	return fmt.Sprintf("The process also starts %s, unless the file sets %[1]s.%s and %[1]s.%[3]s to false.",
+		other.Name(), keyEnabled, mm2.KeyEmitHeartbeatsEnabled)
 }

@@ -114,7 +114,7 @@ func oppositeOfFailedOverFlow(mode mm2.DeploymentMode, file string) *flow.Flow {
 }
 
 func TestStartOfAProcessIsJudgedForEachOfItsFlows(t *testing.T) {
-	const note = "The process also starts a->b, unless the file has a->b.enabled = false."
+	const note = "The process also starts a->b, unless the file sets a->b.enabled and a->b.emit.heartbeats.enabled to false."
 	const asked = "Which side is production? If production is still on a: Do it. " + note +
 		" If production has moved to b, do not start a->b, and leave the consumers on b as they are."
 	f, start := oppositeOfFailedOverFlow(mm2.ModeDedicated, ""), StartStep(flow.SourceAndCheckpointConnectors)
@@ -128,4 +128,9 @@ func TestStartOfAProcessIsJudgedForEachOfItsFlows(t *testing.T) {
 	wantFix(t, try(f, ResumeStep(flow.SourceConnectorClass)), "Do it.", "resume")
 	wantFix(t, try(oppositeOfFailedOverFlow(mm2.ModeDedicated, "back.properties"), start), "Do it.", "start MirrorMaker 2")
 	wantFix(t, try(oppositeOfFailedOverFlow(mm2.ModeConnect, ""), RestartStep{flow.SourceConnectorClass}), "Do it.", "restart")
+}
+
+func TestDisabledFlowGetsNoWarningOfItsRestart(t *testing.T) {
+	wantFix(t, try(oppositeOfFailedOverFlow(mm2.ModeDedicated, "").ReverseFlow(), DisableFlowStep()),
+		"This fix stops a->b from replicating orders, payments. Do it.", "disable a->b", "restart MirrorMaker 2")
 }
