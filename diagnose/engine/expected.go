@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -117,11 +118,13 @@ func (e *engine) checkExpectedGroup(f *flow.Flow, group string, runsOnSource boo
 		fd.Cause = fmt.Sprintf("group %s has members on %s, but the active side is %s", group, f.Target, f.Source)
 		fd.Consequence = "MirrorMaker 2 does not commit offsets for a group that has members on the target."
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, group)}
-		text := fmt.Sprintf("Stop its consumers on %s. If it has failed over, set activeSide: %[1]s.", f.Target)
+		fixes := repair.KafkaFix(fmt.Sprintf("Stop its consumers on %s. If it has failed over, set activeSide: %[1]s.", f.Target), repair.NextCommitWaitMs(f))
+		fixes[0].Effects = repair.OnGroups(gate.Stop, f.Target, group)
 		if r := residence.Of(f, group); r.Assigned.Home.Includes(residence.OnTarget) {
-			text = fmt.Sprintf("Set activeSide: %s, or remove the group from the expected ones: %s.", f.Target, r.Describe(f))
+			text := fmt.Sprintf("Set activeSide: %s, or remove the group from the expected ones: %s.", f.Target, r.Describe(f))
+			fixes = repair.KafkaFix(text, repair.NextCommitWaitMs(f))
 		}
-		e.addUnmetExpectation(codes.GroupActiveOnTarget, f, prebuiltProblem{fd, repair.KafkaFix(text, repair.NextCommitWaitMs(f))})
+		e.addUnmetExpectation(codes.GroupActiveOnTarget, f, prebuiltProblem{fd, fixes})
 	case !followed && !f.SelectedByFlag.Topics:
 		fd.Cause = fmt.Sprintf("group %s has no committed offset on %s that MirrorMaker 2 translates", group, f.Source)
 		fd.Consequence = "On " + f.Target + ", auto.offset.reset decides where its consumers start."

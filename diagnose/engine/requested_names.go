@@ -104,7 +104,9 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 		if m.Matches(g.ID) && flow.LookupGroup(f.Dst, g.ID).Known() {
 			fd.Cause += "; " + f.Target + " has a group of that name"
 			fd.Consequence = "There is nothing to translate: on " + f.Target + " the group keeps the offsets that it has."
-			fd.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: "If the group has moved to " + f.Target + ", stop asking for it with --group. Otherwise check its name, and whether its offsets expired on " + f.Source + "."}}
+			text := fmt.Sprintf("If the group has moved to %s, leave it out of --group. Otherwise check its name, and whether its "+
+				"offsets expired on %s.", f.Target, f.Source)
+			fd.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: text}}
 			fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "on " + f.Target, Value: string(g.State.ValueOr(""))})
 			break
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -224,6 +225,7 @@ func (e *engine) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	text := "Start the worker, unless it is starting. If it exits or hangs, diagnose again with its log."
 	fixes := repair.SearchLogFix(flow.SourceConnectorClass, text, repair.RestartToFirstCommitMs(f), repair.DiagnoseWithLogStep(f))
+	fixes[0].Effects = repair.OnFlow(gate.Start, f)
 	e.proposeFailedStep(e.add(logChecks[codes.SourceConnectorNotWorking], flow.CheckSubject{Flow: f}, prebuiltProblem{fd, fixes}), stop.ID, nil)
 }
 

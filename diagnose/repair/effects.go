@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -25,18 +26,25 @@ func OnConnectors(action gate.Action, f *flow.Flow, classes ...string) (effects 
 // OnFlow returns the effect of an action on all of a flow's connectors, whichever it has.
 func OnFlow(action gate.Action, f *flow.Flow) []gate.Effect { return OnConnectors(action, f, "") }
 
-// OnGroups returns the effects of an action on the consumers or offsets of groups on one cluster.
-func OnGroups(action gate.Action, alias string, groups ...string) (effects []gate.Effect) {
-	for _, group := range groups {
-		effects = append(effects, gate.Effect{Action: action, Object: gate.Group(alias, group)})
-	}
-	return effects
+// OnGroups is gate.OnGroups, so that a check finds all kinds of effect in one package.
+func OnGroups(action gate.Action, alias string, groups ...string) []gate.Effect {
+	return gate.OnGroups(action, alias, groups...)
 }
 
 // DeletionOfTopics returns the effects of deleting topics on one cluster.
 func DeletionOfTopics(c *flow.Cluster, topics ...string) (effects []gate.Effect) {
 	for _, topic := range topics {
 		effects = append(effects, gate.Effect{Action: gate.Delete, Object: gate.Topic(c.Alias, topic)})
+	}
+	return effects
+}
+
+// OnTopicsWithPrefix returns the effects of an action on all topics whose names begin with a prefix, on each of the clusters.
+func OnTopicsWithPrefix(action gate.Action, prefix string, clusters ...*flow.Cluster) (effects []gate.Effect) {
+	for _, c := range clusters {
+		topics := gate.Topic(c.Alias, prefix)
+		topics.IsPrefix = true
+		effects = append(effects, gate.Effect{Action: action, Object: topics})
 	}
 	return effects
 }
@@ -64,7 +72,7 @@ func (m *flowModel) startingProcess(action gate.Action, classes []string) []gate
 
 // starting has no effect on a flow that an earlier step has disabled: its process starts without it.
 func (m *flowModel) starting(action gate.Action, classes []string) []gate.Effect {
-	if m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] == "false" {
+	if m.isDisabledByFix() {
 		return nil
 	}
 	return OnConnectors(action, m.Flow, classes...)
@@ -82,6 +90,13 @@ func (s WorkerConfigStep) effects(m *flowModel) (effects []gate.Effect) {
 	worker.Cluster = s.Cluster.Alias
 	for _, e := range s.Settings {
 		effects = append(effects, gate.Effect{Action: gate.Set, Object: worker, Field: e.Key, Value: s.Value})
+	}
+	return effects
+}
+
+func (s TopicConfigStep) effects(m *flowModel) (effects []gate.Effect) {
+	for _, v := range s.changes(m) {
+		effects = append(effects, gate.Effect{Action: gate.Set, Object: gate.Topic(s.Cluster.Alias, s.Topic), Field: v.Name, Value: fmt.Sprint(v.Value)})
 	}
 	return effects
 }
@@ -104,9 +119,7 @@ func (s DeleteUnusedTopicStep) effects(*flowModel) []gate.Effect {
 }
 
 func (s deleteNestedTopicsStep) effects(m *flowModel) []gate.Effect {
-	nested := gate.Topic(s.cluster.Alias, strings.Repeat(heartbeatsPrefix(m.Flow), 2))
-	nested.IsPrefix = true
-	return []gate.Effect{{Action: gate.Delete, Object: nested}}
+	return OnTopicsWithPrefix(gate.Delete, strings.Repeat(heartbeatsPrefix(m.Flow), 2), s.cluster)
 }
 
 // heartbeatsPrefix returns what the flow puts before the name of a heartbeats topic. The identity policies do that too.

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -242,11 +243,15 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 	if f.Moves != nil && f.Moves.Dir != "" {
 		words = append(words, finding.ShellQuote(f.Moves.Dir))
 	}
-	step := ManualStep{Text: stepText}
-	step.Command = MM2DoctorCommand(append(words, "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))...)
+	run := MM2DoctorCommand(append(words, "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))...)
+	step := ManualStep{Text: stepText, Command: run}
 	if command == "follow" {
-		step.Command += " --yes" // a service has no terminal on which to confirm
-		step.Undo = "stop it; the offsets that it has committed stay"
+		step = ManualStep{
+			Text:    stepText,
+			Command: run + " --yes", // a service has no terminal on which to confirm
+			Undo:    "stop it; the offsets that it has committed stay",
+			Effects: OnGroups(gate.Set, f.Target, ""),
+		}
 	}
 	fix.Steps = []Step{step}
 	return fix

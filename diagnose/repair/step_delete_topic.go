@@ -84,6 +84,24 @@ func (s DeleteUnusedTopicStep) plan(m *flowModel) action {
 
 func (DeleteUnusedTopicStep) apply(*flowModel) {} // the model holds no list of topics
 
+// DeleteReturnedTopicSteps deletes a topic that a loop has brought back to the flow's source, and then its replica. It keeps
+// both while either is read: MirrorMaker 2 would recreate a replica whose source topic is left.
+func DeleteReturnedTopicSteps(f *flow.Flow, topic string) []Step {
+	deletion := func(c *flow.Cluster, name string) DeleteUnusedTopicStep {
+		return DeleteUnusedTopicStep{Text: "delete " + name + " on " + c.Alias, Undo: "none: it holds only replicas of replicas", Cluster: c, Topic: name}
+	}
+	returned, replica := deletion(f.Src, topic), deletion(f.Dst, f.TargetTopicName(topic))
+	switch {
+	case returned.isRead(), f.Dst.Topic(replica.Topic) == nil:
+		return []Step{returned}
+	case replica.isRead():
+		return []Step{replica} // it only says who reads it
+	}
+	return []Step{returned, replica}
+}
+
+func (s DeleteUnusedTopicStep) isRead() bool { return len(groupsWithOffsets(s.Cluster, s.Topic)) > 0 }
+
 func groupsWithOffsets(c *flow.Cluster, topic string) (ids []string) {
 	isOfTopic := func(o snapshot.CommittedOffset) bool { return o.Topic == topic }
 	for _, group := range c.Groups().ValueOr(nil) {

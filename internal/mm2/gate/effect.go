@@ -50,3 +50,11 @@ func Connector(flow, class string) Object {
 }
 func Topic(cluster, name string) Object { return Object{Kind: KindTopic, Cluster: cluster, Name: name} }
 func Group(cluster, name string) Object { return Object{Kind: KindGroup, Cluster: cluster, Name: name} }
+
+// OnGroups returns the effects of an action on the consumers or offsets of groups on one cluster.
+func OnGroups(action Action, alias string, groups ...string) (effects []Effect) {
+	for _, group := range groups {
+		effects = append(effects, Effect{Action: action, Object: Group(alias, group)})
+	}
+	return effects
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -233,5 +234,5 @@ func identifyVersionFix(f *flow.Flow) []repair.Fix {
 	text := "Check every node that may run this flow: the name of libs/connect-mirror-VERSION.jar, or the `Kafka " +
 		"version:` line in its log, shows its version. Stop any process that should not be running; otherwise " +
 		"diagnose again with the version you found, or without --mm2-version."
-	return repair.MM2Fix(text, 0, step)
+	return []repair.Fix{{Text: text, Steps: []repair.Step{step}, Effects: repair.OnFlow(gate.Stop, f)}}
 }

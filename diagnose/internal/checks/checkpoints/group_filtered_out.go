@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -136,8 +137,12 @@ func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Change the group filter so that the group is no longer excluded" +
 		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
 	if len(p.ids) == 1 && kafka.IsConsoleConsumer(p.ids[0]) && hasNoOffsets(f.Src, p.ids[0]) {
-		return repair.KafkaFix("Start the console consumer with --group NAME, and diagnose that group. Without a name, it gets "+
-			"a new ID each time, and commits nothing.", 0)
+		return []repair.Fix{{
+			Mode: mm2.ModeKafka,
+			Text: "Start the console consumer with --group NAME, and diagnose that group. Without a name, it gets " +
+				"a new ID each time, and commits nothing.",
+			Effects: repair.OnGroups(gate.Start, f.Source, "NAME"),
+		}}
 	}
 	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -198,5 +199,7 @@ func (p consumptionOnBoth) Fixes(m check.MergedFinding) []repair.Fix {
 	ifBoth := fmt.Sprintf("If both should consume: give the consumers on %s their own group ID.", f.Target)
 	ifMoved := fmt.Sprintf("If the group has moved to %s: stop its consumers on %s. Add the group to groups.exclude "+
 		"of %s", f.Target, f.Source, f.Name())
-	return stopOrExcludeFixes(p.onTarget.row, stopConsumersFix(f, group, consumers, ifBoth), excludeGroupsFix(f, m.GroupPartitions(), ifMoved))
+	exclude := excludeGroupsFix(f, m.GroupPartitions(), ifMoved)
+	exclude.Effects = repair.OnGroups(gate.Stop, f.Source, group)
+	return stopOrExcludeFixes(p.onTarget.row, stopConsumersFix(f, group, consumers, ifBoth), exclude)
 }

@@ -106,8 +106,8 @@ func (p movedGroup) Finding() *finding.Finding {
 func (p movedGroup) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	f, rows := m.Flow, m.GroupPartitions()
 	if p.isStillSynced {
-		text := fmt.Sprintf("MirrorMaker 2 may rewind the group to its last checkpoint whenever its consumers on %s "+
-			"stop (KAFKA-19794). Add the group to groups.exclude of %s", f.Target, f.Name())
+		text := fmt.Sprintf("MirrorMaker 2 may rewind the group to its last checkpoint whenever its consumers "+
+			"on %s stop (KAFKA-19794). Add the group to groups.exclude of %s", f.Target, f.Name())
 		fixes = append(fixes, excludeGroupsFix(f, rows, text))
 	}
 	fixes = append(fixes, failBackFix(f, rows))

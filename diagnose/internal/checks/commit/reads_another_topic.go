@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 var otherTopic = check.Check{
@@ -75,13 +76,21 @@ func (p unprefixedSubscription) Fixes(check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Subscribe the application on %s to %s as well, or to a pattern that matches both names, "+
 		"such as (.*\\.)?%s. The group already has an offset in %s to resume from.",
 		f.Target, row.TargetTopicName, row.Topic, row.TargetTopicName)
-	if f.Src.GroupHasMembers(row.Group) {
-		text = fmt.Sprintf("If the consumers on %s are a test, stop them or give them a group ID of their own: under this "+
-			"one, a failover would skip what they read. For the move itself: %s", f.Target, text)
-	}
-	return repair.KafkaFix(text, 0, repair.ManualStep{
+	subscribe := repair.KafkaFix(text, 0, repair.ManualStep{
 		Text:       "subscribe to " + row.TargetTopicName + ", restart the application, and verify that LAG decreases there",
 		Command:    repair.DescribeGroupCommand(f.Dst, row.Group).Command,
 		Interrupts: []string{"the application, during the restart"},
 	})
+	if !f.Src.GroupHasMembers(row.Group) {
+		return subscribe
+	}
+	stopTest := subscribe[0]
+	stopTest.Text = fmt.Sprintf("If the consumers on %s are a test, stop them or give them a group ID of their own: under this "+
+		"one, a failover would skip what they read. For the move itself: %s", f.Target, text)
+	stopTest.Effects = repair.OnGroups(gate.Stop, f.Target, row.Group)
+	if residence.IsBeingLeft(f) || residence.Of(f, row.Group).MayBelongOnTarget() {
+		// The gate may put the stop under a condition, and real consumers need the subscription all the same.
+		return []repair.Fix{subscribe[0], stopTest}
+	}
+	return []repair.Fix{stopTest}
 }

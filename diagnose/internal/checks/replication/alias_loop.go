@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -56,11 +57,10 @@ func findAliasLoop(f *flow.Flow) check.Problem {
 // needs the topic list of only one cluster. Two repetitions are not enough, because an application may name its topics
 // after its cluster.
 func findNestedPrefixes(f *flow.Flow) check.Problem {
-	prefix := strings.TrimSuffix(f.TargetTopicName("x"), "x")
+	prefix, threeTimes := topicPrefix(f), nestedPrefix(f)
 	if prefix == "" {
 		return nil
 	}
-	threeTimes := strings.Repeat(prefix, 3)
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
 		for _, t := range c.Topics.OrZero() {
 			if strings.HasPrefix(t.Name, threeTimes) && c.Topic(t.Name[len(prefix):]) != nil {
@@ -70,6 +70,9 @@ func findNestedPrefixes(f *flow.Flow) check.Problem {
 	}
 	return nil
 }
+
+func topicPrefix(f *flow.Flow) string  { return strings.TrimSuffix(f.TargetTopicName("x"), "x") }
+func nestedPrefix(f *flow.Flow) string { return strings.Repeat(topicPrefix(f), 3) }
 
 func topicListUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, c := range []*flow.Cluster{s.Flow.Src, s.Flow.Dst} {
@@ -153,10 +156,12 @@ func (p nestedPrefixes) Finding() *finding.Finding {
 	return fd
 }
 
-func (nestedPrefixes) Fixes(check.MergedFinding) []repair.Fix {
+func (p nestedPrefixes) Fixes(check.MergedFinding) []repair.Fix {
+	f, prefix := p.flow, nestedPrefix(p.flow)
 	text := "If ever longer topic names still appear, stop MirrorMaker 2. Attach its worker to the target (the " +
 		"worker's bootstrap.servers; on Strimzi, connectCluster). Check that the two addresses lead to different " +
-		"clusters, and give each cluster one alias of its own. Then delete the nested topics on both clusters once " +
-		"nothing consumes them."
-	return repair.MM2Fix(text, 0)
+		"clusters, and give each cluster one alias of its own. Then, unless they came through a chain of clusters, " +
+		"delete the topics whose names begin with `" + prefix + "` on both clusters once nothing consumes them."
+	effects := slices.Concat(repair.OnFlow(gate.Stop, f), repair.OnTopicsWithPrefix(gate.Delete, prefix, f.Src, f.Dst))
+	return []repair.Fix{{Text: text, Effects: effects}}
 }

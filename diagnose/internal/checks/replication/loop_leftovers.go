@@ -85,6 +85,18 @@ func (p loopLeftovers) Finding() *finding.Finding {
 	return fd
 }
 
-func (loopLeftovers) Fixes(check.MergedFinding) []repair.Fix {
-	return repair.KafkaFix("Delete the topics with repeated prefixes on both clusters, once nothing consumes them.", 0)
+// Fixes names each topic, because a repeated prefix alone shows no loop: the replica of an application's a.orders is a.a.orders.
+// The longest names go first, since the next diagnosis finds a topic only while those that it came from exist.
+func (p loopLeftovers) Fixes(check.MergedFinding) []repair.Fix {
+	const mostTopics = 10
+	text := "Delete the topics that came back, and their replicas, once nothing consumes them."
+	longest := p.names[max(0, len(p.names)-mostTopics):]
+	if len(longest) < len(p.names) {
+		text += fmt.Sprintf(" The steps cover %d of the %d topics; diagnose again for the next.", len(longest), len(p.names))
+	}
+	var steps []repair.Step
+	for _, name := range slices.Backward(longest) {
+		steps = append(steps, repair.DeleteReturnedTopicSteps(p.flow, name)...)
+	}
+	return repair.KafkaFix(text, 0, steps...)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -162,7 +163,7 @@ func letWorkersReachLeaderFix(f *flow.Flow) []repair.Fix {
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 5, 0) {
 		text := "Before version 3.5, only the leader node can change tasks (KAFKA-10586). Stop all nodes and run " +
 			"only one, or upgrade and set dedicated.mode.enable.internal.rest = true."
-		return repair.MM2Fix(text, wait, restartConnectorStep())
+		return []repair.Fix{{Text: text, WaitMs: wait, Steps: []repair.Step{restartConnectorStep()}, Effects: repair.OnFlow(gate.Stop, f)}}
 	}
 	text := "If MirrorMaker 2 runs on several nodes, turn on their internal REST server, and restart them all. Since " +
 		"version 3.5, the nodes share tasks through that server (port 8083 by default). If there is only one node, " +

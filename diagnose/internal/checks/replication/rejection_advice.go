@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -252,7 +253,7 @@ func stopCompactionFix(r rejectedRecords) []repair.Fix {
 	const settings = "cleanup.policy=delete,retention.ms=-1,retention.bytes=-1"
 	if topic := mm2.TopicRequiringKey(r.logged.Text); topic != "" {
 		steps = append(steps, repair.TopicConfigStep{
-			Text:    "stop compacting the target topic",
+			Text:    "turn off compaction for the target topic",
 			Cluster: r.flow.Dst,
 			Topic:   topic,
 			Values: finding.NamedValues{
@@ -263,8 +264,9 @@ func stopCompactionFix(r rejectedRecords) []repair.Fix {
 		})
 	} else {
 		steps = append(steps, repair.ManualStep{
-			Text: "set " + settings + " on the target topic that the error names",
-			Undo: "set them back",
+			Text:    "set " + settings + " on the target topic that the error names",
+			Undo:    "set them back",
+			Effects: []gate.Effect{{Action: gate.Set, Object: gate.Topic(r.flow.Target, ""), Field: "cleanup.policy", Value: "delete"}},
 		})
 	}
 	text := "Let the target topic accept records without a key. The topic then grows without limit, so enable " +

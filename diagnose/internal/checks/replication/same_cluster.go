@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -117,6 +118,7 @@ func (p singleCluster) Fixes(check.MergedFinding) []repair.Fix {
 		text = fmt.Sprintf("Stop %s, which replicates the cluster into itself. Was it meant to reach another cluster? If not, "+
 			"delete it. If so, correct the address of %s or %s, or the DNS name or load balancer behind it.", name, f.Source, f.Target)
 		fixes = repair.MM2Fix(text, 0, repair.StopStep{flow.SourceConnectorClass})
+		fixes[0].Effects = repair.OnConnectors(gate.Delete, f, flow.SourceConnectorClass)
 	}
 	if keepsNames := f.TargetTopicName("t") == "t"; keepsNames {
 		return fixes

@@ -256,7 +256,7 @@ func (r syncRewind) Fixes(m check.MergedFinding) []repair.Fix {
 		meanwhile = "outdated"
 	}
 	withoutOffset := slices.DeleteFunc(rows, func(row flow.GroupPartition) bool { return !row.TargetOffset().Absent() })
-	text := fmt.Sprintf("Let the groups consume past offset %d on %s. Their checkpoints then resume automatically. "+
+	text := fmt.Sprintf("Let the groups consume past offset %d on %s. That brings their checkpoints up to date. "+
 		"Until then, their offsets on %s are %s. If a group has no offset and no members on "+
 		"the target, set its offset with mm2doctor translate.", r.After.Upstream, f.Source, f.Target, meanwhile)
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.SetExactOffsetsSteps(f, withoutOffset)...)

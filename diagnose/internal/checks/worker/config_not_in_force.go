@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/drift"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -269,6 +270,7 @@ func (p driftedConfig) restartDedicatedFix() []repair.Fix {
 			Text:       "stop MirrorMaker 2 on all nodes",
 			Interrupts: []string{"replication of all flows on these nodes"},
 			Undo:       "start it again",
+			Effects:    repair.OnConnectors(gate.Stop, p.flow, bothConnectors...),
 		}
 		steps = []repair.Step{stopAll, repair.StartStep(bothConnectors)}
 	}
