@@ -107,15 +107,17 @@ func (e flowEffect) facts() gate.Facts {
 // passGate returns a remedy with its effects, and the conditions under which they are safe. If the gate refuses one, refusal says why.
 func (index flowIndex) passGate(r remedy, flowName string) (judged remedy, refusal string) {
 	r.effects, r.conditions = nil, nil
+	effects := slices.Clone(r.inText)
 	for _, c := range r.changes {
-		for _, e := range index.effectsOf(c, r.setup, flowName) {
-			facts := e.facts()
-			decision := gate.Judge(e.Effect, facts)
-			if decision.Refusal != gate.NotRefused {
-				return r, decision.Refusal.Explain(e.Effect, facts)
-			}
-			r.effects, r.conditions = append(r.effects, e.Effect), r.conditions.With(decision.OnlyIf)
+		effects = append(effects, index.effectsOf(c, r.setup, flowName)...)
+	}
+	for _, e := range effects {
+		facts := e.facts()
+		decision := gate.Judge(e.Effect, facts)
+		if decision.Refusal != gate.NotRefused {
+			return r, decision.Refusal.Explain(e.Effect, facts)
 		}
+		r.effects, r.conditions = append(r.effects, e.Effect), r.conditions.With(decision.OnlyIf)
 	}
 	r.needsReview = r.needsReview || len(r.conditions) > 0
 	return r, ""

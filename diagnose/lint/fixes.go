@@ -26,6 +26,10 @@ type remedy struct {
 	fallback *remedy
 	// isForOneFlow is true if the remedy overrides a line that other flows share.
 	isForOneFlow bool
+	// inText are the effects that the text asks for, and that no change makes.
+	inText []flowEffect
+	// statedCondition is one that the text has in its own words, so that it needs no preface.
+	statedCondition gate.Condition
 
 	// The results of the trial.
 	needsReview bool // it was replaced or extended, so check --fix leaves it to the user
@@ -68,6 +72,13 @@ func textFix(mode mm2.DeploymentMode, text string) []remedy {
 // only the user can choose the key or the value. Advice that does name one must use fixBy.
 func (s *setup) textOnlyFix(format string, args ...any) []remedy {
 	return textFix(s.mode, fmt.Sprintf(format, args...))
+}
+
+// connectorFix returns advice to start or stop a connector of the flow, or all of them if class is empty.
+func (f *flow) connectorFix(action gate.Action, class, format string, args ...any) []remedy {
+	fixes := f.setup.textOnlyFix(format, args...)
+	fixes[0].inText = []flowEffect{{gate.Effect{Action: action, Object: gate.Connector(f.Name(), class)}, f}}
+	return fixes
 }
 
 // fixBy returns advice to make a change.

@@ -102,3 +102,14 @@ func TestChangeOfAllConnectorsIsListedOnce(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestConditionOfResumingIsStatedOnce(t *testing.T) {
+	const want = "state-mismatch: If production is still on a, resume the checkpoint connector."
+	const halted = "      sourceConnector: {}\n      checkpointConnector: {state: stopped}\n"
+	for _, failedOver := range [][]string{nil, {"billing"}} {
+		opts := Options{Moves: map[string]*snapshot.RecordedMoves{"a->b": {FailedOver: failedOver}}}
+		if got := firstFixes(opts, mirrorOfAToB+halted); !strings.Contains(got, want) {
+			t.Errorf("failed over %q: %s", failedOver, got)
+		}
+	}
+}

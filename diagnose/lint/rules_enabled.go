@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 // findFlowNotEnabled reports a flow of mm2.properties that is configured but does not run. Flows are disabled by default
@@ -131,20 +132,21 @@ func (f *flow) haltedState(component conf.Component) (state setting, isHalted bo
 type haltedConnector struct{ state setting }
 
 func (p haltedConnector) describe() draft {
-	f := p.state.flow
+	f, checkpointClass := p.state.flow, conf.CheckpointConnector.String()
 	d := draft{slug: slugs.StateMismatch, severity: finding.Warning, at: p.state.location(), flow: f.Name()}
 	if p.state.component == conf.SourceConnector {
 		d.cause = fmt.Sprintf("The source connector is %s, but the checkpoint connector of the same flow is still "+
 			"running and keeps committing translations of old offsets on %s.", p.state.Value, f.Target)
 		d.consequence = "If groups run on " + f.Target + ", being briefly inactive is enough for them to be rewound."
-		d.fixes = f.setup.textOnlyFix("Stop the checkpoint connector as well. Run both only if production is still on %s.", f.Source)
+		d.fixes = f.connectorFix(gate.Stop, checkpointClass, "Stop the checkpoint connector as well. Run both only if production is still on %s.", f.Source)
 		return d
 	}
 	d.cause = fmt.Sprintf("The checkpoint connector is %s while the source connector is replicating, "+
 		"so no checkpoints are emitted.", p.state.Value)
 	d.consequence, d.harmsOnlyOffsets = "Offsets on "+f.Target+" become stale.", true
-	d.fixes = f.setup.textOnlyFix("If production is still on %s, resume the checkpoint connector. If the groups have moved to %s, "+
-		"it could rewind them there.", f.Source, f.Target)
+	d.fixes = f.connectorFix(gate.Start, checkpointClass, "If production is still on %s, resume the checkpoint connector. "+
+		"If the groups have moved to %s, it could rewind them there.", f.Source, f.Target)
+	d.fixes[0].statedCondition = gate.ProductionStillOn(f.Source)
 	return d
 }
 

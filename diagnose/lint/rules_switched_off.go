@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 // findSwitchedOffSource reports a flow of Connect or Strimzi whose source connector is defined, but does not run.
@@ -97,6 +98,6 @@ func (p haltedSource) describe() draft {
 		flow:        f.Name(),
 		cause:       fmt.Sprintf("The source connector is %s.", p.state.Value),
 		consequence: "Nothing is replicated for " + f.Name() + ".",
-		fixes:       f.setup.textOnlyFix("If that is not deliberate, resume the flow's connectors."),
+		fixes:       f.connectorFix(gate.Start, "", "If that is not deliberate, resume the flow's connectors."),
 	}
 }

@@ -29,6 +29,11 @@ type trialResult struct {
 // fixOf tries a remedy, and returns it as a fix. Its text begins with a warning if it moves the state of a flow.
 func (t *trial) fixOf(r remedy) finding.Fix {
 	fix := finding.Fix{Mode: r.mode, Text: r.text, Parts: finding.FixTextParts{Caution: r.caution}}
+	for _, condition := range r.conditions {
+		if condition != r.statedCondition {
+			fix.AddCaution(condition.Preface())
+		}
+	}
 	if len(r.changes) == 0 {
 		return fix
 	}
@@ -36,9 +41,6 @@ func (t *trial) fixOf(r remedy) finding.Fix {
 		fix.Steps = appendStep(fix.Steps, c.step())
 	}
 	fix.Steps[0].Effects, fix.Steps[0].OnlyIf = r.effects, r.conditions
-	for _, condition := range r.conditions {
-		fix.AddCaution(condition.Preface())
-	}
 	result := t.try(r)
 	stateFrom4, otherFrom4 := splitAspects(result.from4)
 	stateBefore4, otherBefore4 := splitAspects(result.before4)
