@@ -6,13 +6,14 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 func (e *engine) fillGroupOutcomes() {
 	e.out.Groups, e.out.Summary = []GroupOutcome{}, Summary{}
 	for _, j := range e.jobs {
-		g := j.outcome()
+		g := j.outcome(e.plan)
 		if g.State == StateUntouched && !e.isRollback && j.plan.Action == "" {
 			continue
 		}
@@ -30,7 +31,7 @@ func (e *engine) summary() *Summary {
 	return &s
 }
 
-func (j *groupJob) outcome() GroupOutcome {
+func (j *groupJob) outcome(applied *plan.Plan) GroupOutcome {
 	out := GroupOutcome{
 		Group:       j.plan.Group,
 		TargetGroup: j.group,
@@ -78,7 +79,8 @@ func (j *groupJob) outcome() GroupOutcome {
 	}
 	if j.deleteErr != nil {
 		grave(StateFailed)
-		out.Code, out.Reason, out.Fix = findingCodeForWriteError(j.deleteErr), "the group did not exist before and could not be deleted: "+j.deleteErr.Error(), "it has no offsets and is harmless; delete it once the cause is fixed"
+		out.Code, out.Reason = findingCodeForWriteError(j.deleteErr), "the group did not exist before and could not be deleted: "+j.deleteErr.Error()
+		out.Fix = adviseLaterDeletion(applied, j.group)
 	}
 	if done && undone && severity[out.State] < severity[StatePartlyWritten] {
 		out.State = StatePartlyWritten
@@ -165,4 +167,11 @@ func (e *engine) isResumable(o *Outcome) bool {
 		}
 		return false
 	})
+}
+
+// adviseLaterDeletion is for an empty group that a rollback has left. Its consumers may have moved there by the time it is deleted.
+func adviseLaterDeletion(p *plan.Plan, group string) string {
+	facts := gate.FactsOfMove(p.From.Alias, p.To.Alias)
+	facts.MayLiveThere = true
+	return "it has no offsets and is harmless; " + gate.Advise("delete it once the cause is fixed", facts, gate.OnGroups(gate.Delete, p.To.Alias, group)...)
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -121,7 +123,9 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 		switch f := r.readFlows(ctx)[r.fromInfo.Alias]; {
 		case f == nil:
 			o.FixOffersAccept = true
-			o.Fix = textFix("Stop the group offset sync of %s, then accept this obstacle with --accept.", r.direction())
+			text := fmt.Sprintf("Stop the group offset sync of %s, then accept this obstacle with --accept.", r.direction())
+			stop := gate.Effect{Action: gate.Stop, Object: gate.Connector(r.direction().String(), flow.CheckpointConnectorClass)}
+			o.Fix = textFix("%s", gate.Advise(text, gate.FactsOfMove(r.fromInfo.Alias, r.toInfo.Alias), stop))
 		case r.isSourceLost():
 			o.Fix, o.FixOffersAccept = stopFix(f), true
 			o.Fix.Text = "Stop " + f.Name() + ", and keep it stopped. If it is stopped already, add " +

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -37,7 +38,7 @@ func unappliedSpecObstacle(f *flow.Flow, sign conf.UnappliedSpec) Obstacle {
 		IsAcceptable: true,
 	}
 
-	step := finding.FixStep{
+	step := repair.ManualStep{
 		Text:    "show the operator's conditions",
 		Command: repair.KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'"),
 	}
@@ -50,11 +51,12 @@ func unappliedSpecObstacle(f *flow.Flow, sign conf.UnappliedSpec) Obstacle {
 			o.Fix.Text += " If the annotation comes from Git or a chart, remove it there."
 		}
 		pause := repair.KubectlCommand(f, "annotate", "--overwrite "+conf.PauseAnnotation+"=true")
-		step = finding.FixStep{
+		step = repair.ManualStep{
 			Text:        "resume reconciliation, which applies all changes made during the pause",
 			Command:     repair.KubectlCommand(f, "annotate", conf.PauseAnnotation+"-"),
 			Undo:        pause,
 			UndoCommand: pause,
+			Effects:     repair.OnFlow(gate.Start, f), // those changes may start its connectors
 		}
 	case conf.ResourceNotReady:
 		reason := cmp.Or(sign.Message, "no reason is given")
@@ -71,7 +73,7 @@ func unappliedSpecObstacle(f *flow.Flow, sign conf.UnappliedSpec) Obstacle {
 	if resource.Live == nil {
 		o.Fix.Text += " Then bring the resource's file up to date."
 	}
-	o.Fix.Steps = []finding.FixStep{step}
+	o.Fix.Steps = repair.RenderStepsOfMove(f, step)
 	return o
 }
 

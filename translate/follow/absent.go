@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -14,7 +15,7 @@ import (
 
 // absentStatus returns the zero value unless the target is certain to lack records that it should have. The group's offset
 // is written all the same, since no other would lead to them.
-func absentStatus(r *plan.Row, a *planner.TranslationResult) GroupStatus {
+func (f *Follower) absentStatus(g *group, r *plan.Row, a *planner.TranslationResult) GroupStatus {
 	var code finding.Code
 	absent := r.Absent()
 	switch {
@@ -34,7 +35,8 @@ func absentStatus(r *plan.Row, a *planner.TranslationResult) GroupStatus {
 	}
 	if r.MissingSinceFailover == absent.Total().Min {
 		status.Reason += ". An earlier failover left them behind"
-		status.Fix = "let the group consume past them on the source, or delete it if it is no longer needed"
+		deletion := gate.OnGroups(gate.Delete, f.source.base.Alias, g.id)
+		status.Fix = "let the group consume past them on the source, or " + gate.Advise("delete it if it is no longer needed", f.gateFacts(), deletion...)
 	}
 	return status
 }

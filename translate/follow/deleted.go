@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -68,11 +69,12 @@ func deletedOnTargetStatus(v *flow.Flow) GroupStatus {
 	return GroupStatus{StateRefused, codes.GroupHomeUnknown, because, fix}
 }
 
-func deletedAfterMoveStatus(state State) GroupStatus {
+func (f *Follower) deletedAfterMoveStatus(g *group, state State) GroupStatus {
+	deletion := gate.Advise("delete it on the source too", f.gateFacts(), gate.OnGroups(gate.Delete, f.source.base.Alias, g.id)...)
 	return GroupStatus{
 		State:  state,
 		Reason: "it was last used on the target, and has been deleted or has expired there, so it is not recreated",
-		Fix:    "if it has moved, delete it on the source too; after a drill, mm2doctor translate --apply recreates it",
+		Fix:    "if it has moved, " + deletion + "; after a drill, mm2doctor translate --apply recreates it",
 	}
 }
 

@@ -47,7 +47,7 @@ func (g *group) scheduleRecheck(at time.Time) {
 // evaluate stores a group's new translations and sets its status. It removes from planned.Rows the partitions that need
 // no commit.
 func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, now time.Time) {
-	blocked := g.blockingStatus(planned, now)
+	blocked := f.blockingStatus(g, planned, now)
 	g.status = GroupStatus{State: StateExact}
 	translations, rows := g.translations, planned.Rows
 	isSamePartition := func(t translation, r plan.Row) bool { return t.Partition == r.Partition && t.Topic == r.Topic }
@@ -87,7 +87,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 			write = false
 		}
 		g.status.worsen(status)
-		absent.worsen(absentStatus(r, a))
+		absent.worsen(f.absentStatus(g, r, a))
 		g.isDue = g.isDue || status.State == StateWaitingForReplication
 		if write && r.Action != plan.ActionRefused {
 			planned.Rows = append(planned.Rows, *r)
@@ -131,7 +131,7 @@ func (g *group) scheduleRetry(now time.Time) {
 }
 
 // blockingStatus returns the reason why none of a group's offsets may be committed, or the zero value.
-func (g *group) blockingStatus(planned *plan.Group, now time.Time) GroupStatus {
+func (f *Follower) blockingStatus(g *group, planned *plan.Group, now time.Time) GroupStatus {
 	switch {
 	case g.kind == kafka.TypeShare:
 		return GroupStatus{
@@ -149,7 +149,7 @@ func (g *group) blockingStatus(planned *plan.Group, now time.Time) GroupStatus {
 			"it has no members on the target, but a consumer is committing to it there, "+
 				"as consumers that use assign() do")
 	case g.hasFailedOver && len(g.target) == 0:
-		return deletedAfterMoveStatus(StateFailedOver)
+		return f.deletedAfterMoveStatus(g, StateFailedOver)
 	case g.hasFailedOver && slices.ContainsFunc(planned.Rows, differsOnTarget):
 		return GroupStatus{
 			State: StateFailedOver,

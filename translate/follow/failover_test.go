@@ -150,6 +150,7 @@ func TestAGroupStaysAheadWhenTheSourceDies(t *testing.T) {
 		defer cancel()
 		f.log.WriteReport(f.SyncOnce(ctx))
 		f.assertLogged("BROKEN: a failover would skip records in billing")
+		f.assertLogged("nly if billing does not live on b: rewind them first")
 	})
 }
 

@@ -195,7 +195,7 @@ func (f *Follower) unwrittenStatus(g *group) GroupStatus {
 		}
 		return deletedOnTargetStatus(v)
 	case residence.FormerHome:
-		return deletedAfterMoveStatus(StateRefused)
+		return f.deletedAfterMoveStatus(g, StateRefused)
 	case residence.DisputedHome:
 		because := "its consumers have run on another cluster than its declared home, so it is left unchanged"
 		return GroupStatus{StateRefused, codes.GroupHomeUnknown, because, "if it lives there, " + declareHomeHint}

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -196,7 +197,10 @@ func (l *EventLog) allowLine(r *Report, kind string) bool {
 // WarnOfSkippedRecords logs which groups would skip records on failover, even if that was logged before. It is called when polling fails or stops,
 // since a failover may be imminent.
 func (l *EventLog) WarnOfSkippedRecords(r *Report) {
-	const setBack = "rewind them first: mm2doctor translate --allow-rewind, with --source-lost --state if the source is lost"
+	adviseRewind := func(ids []string) string {
+		const rewind = "rewind them first with mm2doctor translate --allow-rewind, and --source-lost --state if the source is lost"
+		return gate.Advise(rewind, r.gateFacts, gate.OnGroups(gate.Rewind, r.gateFacts.Target, ids...)...)
+	}
 	remind := func(word health, ids []string, because, next string) {
 		if len(ids) == 0 {
 			return
@@ -208,11 +212,12 @@ func (l *EventLog) WarnOfSkippedRecords(r *Report) {
 		s := GroupStatus{Reason: because + " in " + names, Fix: next}
 		l.line(r, event{Event: "note", GroupStatus: s}, fmt.Sprintf("%s: %s", word, s.text()))
 	}
-	remind(broken, r.GroupsThatWouldSkip(), "a failover would skip records", "unless they have moved, "+setBack)
+	skipping, failedOver := r.GroupsThatWouldSkip(), r.groupIDsWhere(func(s State) bool { return s == StateFailedOver })
+	remind(broken, skipping, "a failover would skip records", adviseRewind(skipping))
 	remind(broken, r.groupIDsWhere(func(s State) bool { return s == StateRecordsMissing }), "a failover would lose records",
 		"the target lacks them, so no offset can prevent that")
-	remind(degraded, r.groupIDsWhere(func(s State) bool { return s == StateFailedOver }), "consumers have been active on the target",
-		"if that was a drill, a failover would skip the records they consumed; "+setBack)
+	remind(degraded, failedOver, "consumers have been active on the target",
+		"if that was a drill, a failover would skip the records they consumed; "+adviseRewind(failedOver))
 }
 
 func (l *EventLog) logSummary(r *Report) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -124,6 +125,7 @@ type Report struct {
 	GroupsOfTarget int // not in Groups, because they live on the target
 
 	isEvaluated       bool
+	gateFacts         gate.Facts
 	suspectPartitions int                            // counted once for each group
 	grades            map[groupPartition]proof.Grade // how well each offset in Changes is proved
 }
@@ -167,7 +169,7 @@ func (r *Report) changedPartitionCount() (n int) {
 
 func (f *Follower) summarise(r *Report) {
 	r.Groups, r.EvidenceLevels = make([]GroupReport, 0, len(f.groups)), map[proof.Level]int{}
-	r.LoopingTopics = f.loop.topics
+	r.LoopingTopics, r.gateFacts = f.loop.topics, f.gateFacts()
 	for _, g := range f.sortedGroups() {
 		if g.status.State == "" {
 			if !g.isWritten() {

@@ -81,7 +81,8 @@ func (f *Follower) restore(s *statefile.State) error {
 		return nil
 	}
 	if err := f.syncs.RestoreState(s.Syncs); err != nil {
-		return fmt.Errorf("the state file is damaged: %w; delete it, and it will be recreated", err)
+		return fmt.Errorf("the state file is damaged: %w; rename it, and follow writes a new one. Keep the old one, which "+
+			"lists the groups that have run on the target", err)
 	}
 	return nil
 }

@@ -58,6 +58,7 @@ func TestTargetGroupRefusals(t *testing.T) {
 			says:    "cannot determine the committed offset",
 		},
 		{name: "incompatible types", changes: changes{shareGroup(onB)}, says: "these types cannot be converted"},
+		{name: "incompatible type at the group's home", changes: changes{shareGroup(onB), movedToB}, says: "Leave the group as it is"},
 		{
 			name:    "streams group",
 			changes: changes{groupType(onB, kafka.TypeStreams)},

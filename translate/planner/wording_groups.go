@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -32,7 +33,7 @@ func (a activeGroup) describe(d *Draft) message {
 	return message{
 		reason: fmt.Sprintf("group %s is %s on %s, but must be Empty for its offsets to be set. %s",
 			id, a.group.TargetState, d.to.Alias, describeMembers(a.target.Members.OrZero())),
-		fix: d.withHomeFirst(a.groupDraft, stop),
+		fix: d.withHomeFirst(gate.Stop, a.groupDraft, stop),
 	}
 }
 
@@ -66,33 +67,40 @@ func (o outsideCommit) describe(d *Draft) message {
 		reason: fmt.Sprintf("group %s has no members on %s, but its offset in %s moved from %d to %d between two checks, "+
 			"and not by MirrorMaker 2: consumers that use assign(), or a tool, are committing to it",
 			o.target.ID, d.to.Alias, o.partition, o.from, o.to),
-		fix: d.withHomeFirst(o.groupDraft, stop),
+		fix: d.withHomeFirst(gate.Stop, o.groupDraft, stop),
 	}
 }
 
-// withHomeFirst qualifies fix, which advises stopping or rewinding a group on the target, if the target may be the
-// group's home: the cluster on which it is meant to run. The result then first advises leaving the group alone or
-// declaring its home, and omits fix if the group is known to have moved there. For other groups, it returns fix.
-func (in *inputs) withHomeFirst(g *groupDraft, fix advice) advice {
-	switch claim, home := in.claimToTarget(g); claim {
-	case movedThere:
+// withHomeFirst passes fix, which advises an action on a group on the target, through the gate. If the target may be the
+// group's home, on which it is meant to run, the result first advises leaving the group alone or declaring its home. It
+// omits fix if the group is known to have moved there.
+func (in *inputs) withHomeFirst(action gate.Action, g *groupDraft, fix advice) advice {
+	claim, home := in.claimToTarget(g)
+	effect := gate.Effect{Action: action, Object: gate.Group(in.to.Alias, g.group.TargetGroup)}
+	facts := gate.FactsOfMove(in.from.Alias, in.to.Alias)
+	facts.MayLiveThere = claim != noClaim
+	switch decision := gate.Judge(effect, facts); {
+	case decision.Refusal != gate.NotRefused:
+		return advise("%s", decision.Refusal.Explain(effect, facts))
+	case decision.OnlyIf.Kind == gate.Unconditional:
+		return fix
+	case claim == movedThere:
 		return advise("Leave the group as it is: %s. If it does not run there, %s", home.Describe(in.flow), home.HowToAssign())
-	case assignedThere:
+	case claim == assignedThere:
 		return advise("Leave the group as it is: %s. Only if you mean to replace its progress there: %s", home.Describe(in.flow), fix)
-	case mayHaveMovedThere:
-		return advise("The group may have moved to %s, so first %s. Go on only if that is %s. %s",
-			in.to.Alias, home.HowToAssign(), in.from.Alias, fix)
 	}
-	return fix
+	return advise("The group may have moved to %s, so first %s. Go on only if that is %s. %s",
+		in.to.Alias, home.HowToAssign(), in.from.Alias, fix)
 }
 
 func (i incompatibleTypes) describe(d *Draft) message {
 	g := i.group
+	mapOrDelete := advise("give the application a different group id there (%s %s=NEW), "+
+		"or delete the group on %s while it is empty, then plan again", option.GroupMap, g.Group, d.to.Alias)
 	return message{
 		reason: fmt.Sprintf("group %s is a %s group on %s, but group %s is a %s group on %s, and these types cannot be converted",
 			g.Group, g.Type, d.from.Alias, g.TargetGroup, g.TargetType, d.to.Alias),
-		fix: advise("give the application a different group id there (%s %s=NEW), "+
-			"or delete the group on %s while it is empty, then plan again", option.GroupMap, g.Group, d.to.Alias),
+		fix: d.withHomeFirst(gate.Delete, i.groupDraft, mapOrDelete),
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -233,7 +234,7 @@ func (w wouldRewind) describe(d *Draft) message {
 			*r.TargetOffset, count(w.rewindDistance(), "duplicate"), w.owner.replayWarning())
 	}
 	if w.dependsOnHome {
-		fix = d.withHomeFirst(w.owner, fix)
+		fix = d.withHomeFirst(gate.Rewind, w.owner, fix)
 	}
 	return message{reason: reason, fix: fix}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -212,7 +213,9 @@ func nextSteps(p *plan.Plan, running []string, next *NextCommands) (steps []step
 			text := "save a plan first, because Kafka may expire a group's offsets once it stops:"
 			steps = append(steps, newStep(text, next.SaveBeforeStop))
 		}
-		steps = append(steps, newStep(fmt.Sprintf("stop the consumers of %s on %s", formatIDs(running), p.From.Alias), ""))
+		stop := fmt.Sprintf("stop the consumers of %s on %s", formatIDs(running), p.From.Alias)
+		stop = gate.Advise(stop, gate.FactsOfMove(p.From.Alias, p.To.Alias), gate.OnGroups(gate.Stop, p.From.Alias, running...)...)
+		steps = append(steps, newStep(stop, ""))
 		apply = next.ReplanAndApply
 	}
 	at := slices.IndexFunc(p.Groups, func(g plan.Group) bool {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -19,7 +20,12 @@ func (c *Checklist) printPrecautions(w stepWriter, p *cutover.Precautions, m *hi
 		w.line(markWarn, stepOffsets, "%s", p.StaleState)
 	}
 	c.shownPrecautions = p
-	w.line(markYou, stepOffsets, "First stop these, and keep them stopped:")
+	effects := gate.OnGroups(gate.Stop, m.From.Alias, m.GroupIDs()...)
+	if p.FlowToStop != "" {
+		effects = append(effects, gate.Effect{Action: gate.Stop, Object: gate.Connector(p.FlowToStop, "")})
+	}
+	facts := gate.FactsOfMove(m.From.Alias, m.To.Alias)
+	w.line(markYou, stepOffsets, "%s", gate.Advise("First stop these, and keep them stopped:", facts, effects...))
 	w.below("- ", fmt.Sprintf("any producers and consumers that still run on %q", m.From.Alias))
 	w.below("- ", c.servicesToStop())
 	if p.FlowToStop != "" {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -92,9 +93,10 @@ func describeFlowTask(t *cutover.Task, o Options) string {
 	case history.TaskRepairFlow:
 		return fmt.Sprintf("Repair %s (%s). This command shows the cause and the fix:", flow, t.Failure)
 	case history.TaskStopFlow:
-		return fmt.Sprintf("Stop %s before it reads %q again. Otherwise MirrorMaker 2 changes group offsets on %q, and "+
+		text := fmt.Sprintf("Stop %s before it reads %q again. Otherwise MirrorMaker 2 changes group offsets on %q, and "+
 			"appends old records after new ones.",
 			flow, t.From, t.To)
+		return gate.Advise(text, gate.FactsOfMove(t.From, t.To), gate.Effect{Action: gate.Stop, Object: gate.Connector(flow, "")})
 	case history.TaskExcludeGroups:
 		if len(t.Groups) > 2 && len(t.Fix.Steps) > 0 { // the fix names them
 			groups = count(len(t.Groups), "group")

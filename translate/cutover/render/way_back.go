@@ -8,6 +8,7 @@ import (
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -90,8 +91,10 @@ func (w wayBackWriter) writeStep(label string, s *cutover.Step) {
 		field.Text += " " + cutover.AwaitRestartAdvice
 		w.out.Field(field)
 	case isOneRestart:
-		field.Text += fmt.Sprintf(" Set these in %s, replacing lines with the same key, then start or restart "+
-			"MirrorMaker 2:", edits[0].File)
+		restart := gate.Advise("start or restart MirrorMaker 2", gate.FactsOfMove(w.Standby, w.Home),
+			gate.Effect{Action: gate.Restart, Object: gate.Connector(w.back(), "")},
+			gate.Effect{Action: gate.Restart, Object: gate.Connector(w.forward(), "")})
+		field.Text += fmt.Sprintf(" Set these in %s, replacing lines with the same key, then %s:", edits[0].File, restart)
 		w.out.Field(field)
 		for _, edit := range edits {
 			w.out.Properties(edit.Change())
