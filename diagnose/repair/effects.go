@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -25,12 +26,9 @@ func OnConnectors(action gate.Action, f *flow.Flow, classes ...string) (effects 
 // OnFlow returns the effect of an action on all of a flow's connectors, whichever it has.
 func OnFlow(action gate.Action, f *flow.Flow) []gate.Effect { return OnConnectors(action, f, "") }
 
-// OnGroups returns the effects of an action on the consumers or offsets of groups on one cluster.
-func OnGroups(action gate.Action, alias string, groups ...string) (effects []gate.Effect) {
-	for _, group := range groups {
-		effects = append(effects, gate.Effect{Action: action, Object: gate.Group(alias, group)})
-	}
-	return effects
+// OnGroups is gate.OnGroups, so that a check finds all kinds of effect in one package.
+func OnGroups(action gate.Action, alias string, groups ...string) []gate.Effect {
+	return gate.OnGroups(action, alias, groups...)
 }
 
 // DeletionOfTopics returns the effects of deleting topics on one cluster.
@@ -41,25 +39,40 @@ func DeletionOfTopics(c *flow.Cluster, topics ...string) (effects []gate.Effect)
 	return effects
 }
 
-func (s ManualStep) effects(*flowModel) []gate.Effect { return s.Effects }
+// OnTopicsWithPrefix returns the effects of an action on all topics whose names begin with a prefix, on each of the clusters.
+func OnTopicsWithPrefix(action gate.Action, prefix string, clusters ...*flow.Cluster) (effects []gate.Effect) {
+	for _, c := range clusters {
+		topics := gate.Topic(c.Alias, prefix)
+		topics.IsPrefix = true
+		effects = append(effects, gate.Effect{Action: action, Object: topics})
+	}
+	return effects
+}
+
+func (s ManualStep) effects(m *flowModel) []gate.Effect { return m.withOtherFlows(s.Effects) }
 
 func (s StopStep) effects(m *flowModel) []gate.Effect      { return OnConnectors(gate.Stop, m.Flow, s...) }
 func (s StopTasksStep) effects(m *flowModel) []gate.Effect { return StopStep(s).effects(m) }
-func (s StartStep) effects(m *flowModel) []gate.Effect     { return m.starting(gate.Start, s) }
+func (s StartStep) effects(m *flowModel) []gate.Effect     { return m.startingProcess(gate.Start, s) }
 func (s ResumeStep) effects(m *flowModel) []gate.Effect {
 	return m.starting(gate.Start, []string{string(s)})
 }
 func (s RestartStep) effects(m *flowModel) []gate.Effect {
-	return m.starting(gate.Restart, s.restarted(m))
+	return m.startingProcess(gate.Restart, s.restarted(m))
 }
 
 func (UpgradeStep) effects(m *flowModel) []gate.Effect {
-	return m.starting(gate.Restart, slices.DeleteFunc(slices.Clone(flow.SourceAndCheckpointConnectors), m.lacks))
+	return m.startingProcess(gate.Restart, slices.DeleteFunc(slices.Clone(flow.SourceAndCheckpointConnectors), m.lacks))
+}
+
+// startingProcess is for a step that, in dedicated mode, starts the whole process.
+func (m *flowModel) startingProcess(action gate.Action, classes []string) []gate.Effect {
+	return append(m.starting(action, classes), m.restartOfOtherFlows()...)
 }
 
 // starting has no effect on a flow that an earlier step has disabled: its process starts without it.
 func (m *flowModel) starting(action gate.Action, classes []string) []gate.Effect {
-	if m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] == "false" {
+	if m.isDisabledByFix() {
 		return nil
 	}
 	return OnConnectors(action, m.Flow, classes...)
@@ -77,6 +90,13 @@ func (s WorkerConfigStep) effects(m *flowModel) (effects []gate.Effect) {
 	worker.Cluster = s.Cluster.Alias
 	for _, e := range s.Settings {
 		effects = append(effects, gate.Effect{Action: gate.Set, Object: worker, Field: e.Key, Value: s.Value})
+	}
+	return effects
+}
+
+func (s TopicConfigStep) effects(m *flowModel) (effects []gate.Effect) {
+	for _, v := range s.changes(m) {
+		effects = append(effects, gate.Effect{Action: gate.Set, Object: gate.Topic(s.Cluster.Alias, s.Topic), Field: v.Name, Value: fmt.Sprint(v.Value)})
 	}
 	return effects
 }
@@ -99,9 +119,7 @@ func (s DeleteUnusedTopicStep) effects(*flowModel) []gate.Effect {
 }
 
 func (s deleteNestedTopicsStep) effects(m *flowModel) []gate.Effect {
-	nested := gate.Topic(s.cluster.Alias, strings.Repeat(heartbeatsPrefix(m.Flow), 2))
-	nested.IsPrefix = true
-	return []gate.Effect{{Action: gate.Delete, Object: nested}}
+	return OnTopicsWithPrefix(gate.Delete, strings.Repeat(heartbeatsPrefix(m.Flow), 2), s.cluster)
 }
 
 // heartbeatsPrefix returns what the flow puts before the name of a heartbeats topic. The identity policies do that too.

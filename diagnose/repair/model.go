@@ -17,6 +17,8 @@ type model struct {
 	changesDirection bool
 	// followsHistory is set if the recorded moves call for the fix.
 	followsHistory bool
+	// flowInQuestion is the flow that is being left, if the gate has asked which side is production. Otherwise it is nil.
+	flowInQuestion *flow.Flow
 
 	// unloaded is the last change to mm2.properties that a dedicated MirrorMaker 2 has not been restarted for, or nil.
 	unloaded     *settingChange
@@ -117,6 +119,10 @@ func (m *flowModel) setState(connectors []string, state snapshot.ConnectorState)
 	}
 }
 
+func (m *flowModel) isDisabledByFix() bool {
+	return m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] == "false"
+}
+
 func (m *flowModel) isDedicated() bool {
 	_, isDedicated := m.deployment.(dedicated)
 	return isDedicated
@@ -203,7 +209,7 @@ func (m *flowModel) editedFlows() []snapshot.Flow {
 	flows := m.Model.Snap.AllFlows()
 	own := &flows[slices.IndexFunc(flows, func(f snapshot.Flow) bool { return f.Name() == m.Name() })]
 	configs := own.EffectiveConfigs()
-	configs.Enabled = configs.Enabled && m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] != "false"
+	configs.Enabled = configs.Enabled && !m.isDisabledByFix()
 	configs.Source = m.editedEntries(flow.SourceConnectorClass, configs.Source)
 	configs.Checkpoint = m.editedEntries(flow.CheckpointConnectorClass, configs.Checkpoint)
 	own.RunningConfig = snapshot.KnownFact(configs)
