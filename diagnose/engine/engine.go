@@ -34,10 +34,11 @@ func (e *engine) run(checks []check.Check) {
 	}
 	found, skips := make([][]*candidate, len(checks)), make([][]skip, len(checks))
 	for _, grain := range slices.Sorted(maps.Keys(byGrain)) {
+		byFlow := e.checksByFlow(checks, byGrain[grain])
 		for _, s := range e.model.CheckSubjects(grain) {
 			var known finding.FactKindSet // data that earlier checks found to be available, so it is not tested again
 			var open *skippedSubject
-			for _, i := range byGrain[grain] {
+			for _, i := range byFlow[s.Flow] {
 				switch f, reason, skipped := e.runCheck(&checks[i], &s, &known); {
 				case f != nil:
 					found[i] = append(found[i], f)
@@ -60,10 +61,22 @@ func (e *engine) run(checks []check.Check) {
 	e.applyLogMessages()
 }
 
+// checksByFlow keeps, for each flow, those indexes into checks that fit its release and its purpose. Under nil, it has all of them.
+func (e *engine) checksByFlow(checks []check.Check, indexes []int) map[*flow.Flow][]int {
+	byFlow := map[*flow.Flow][]int{nil: indexes}
+	for _, f := range e.model.Flows {
+		byFlow[f] = slices.DeleteFunc(slices.Clone(indexes), func(i int) bool {
+			c := &checks[i]
+			isOfOtherReleases := c.Generations != 0 && c.Generations&f.PossibleReleases().TranslationGenerations == 0
+			return isOfOtherReleases || e.isWhole && isAgainstPurpose(c.Code, f)
+		})
+	}
+	return byFlow
+}
+
 func (e *engine) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.FactKindSet) (found *candidate, why *snapshot.UnknownReason, skipped bool) {
-	isOfOtherReleases := c.Generations != 0 && s.Flow != nil && c.Generations&s.Flow.PossibleReleases().TranslationGenerations == 0
-	isPointless := e.isWhole && (isAgainstPurpose(c.Code, s.Flow) || isPointlessForLeftover(c, s) || isTooEarlyForFollow(c, s))
-	if isOfOtherReleases || isPointless || c.Applies != nil && !c.Applies(e.model, *s) {
+	isPointless := e.isWhole && (isPointlessForLeftover(c, s) || isTooEarlyForFollow(c, s))
+	if isPointless || c.Applies != nil && !c.Applies(e.model, *s) {
 		return nil, nil, false
 	}
 	if reason, unknown := firstUnknownFact(s, c.RequiredFacts&^*known); unknown {

@@ -27,7 +27,7 @@ func applyPurposes(model *flow.Model, want lint.Expectations) {
 // isAgainstPurpose reports whether a check with this code asks for something that the flow is not meant to do.
 func isAgainstPurpose(code finding.Code, f *flow.Flow) bool {
 	switch {
-	case f == nil, code == codes.SourceConnectorNotWorking, code == codes.FailbackReinjects:
+	case code == codes.SourceConnectorNotWorking, code == codes.FailbackReinjects:
 		return false
 	case f.Retirement != nil:
 		return code != codes.EvidenceDenied
