@@ -26,8 +26,14 @@ const (
 	Abandoned
 )
 
+var leftoverCache flow.Cache[Leftover]
+
 // LeftoverOf returns NoLeftover if the offset on the target may skip records, or the target is known to lack some.
 func LeftoverOf(row flow.GroupPartition) Leftover {
+	return leftoverCache.PerGroupPartition(row, findLeftover)
+}
+
+func findLeftover(row flow.GroupPartition) Leftover {
 	f := row.Flow
 	if row.Part < 0 || f.Model.IsForMove || f.Model.IsFromPaste() {
 		return NoLeftover
