@@ -117,11 +117,22 @@ func (f *Flow) IsRecordedOnTarget(group string) bool {
 // internal topics, and those that came from the target.
 func (f *Flow) SourceRowsOf(group string) (rows []GroupPartition) {
 	for _, o := range LookupGroup(f.Src, group).OrZero().Offsets.OrZero() {
-		if !f.IsKafkaOrMM2InternalTopic(o.Topic) && !f.IsReplicatedFromTarget(o.Topic) {
+		if f.isApplicationTopicOfSource(o.Topic) {
 			rows = append(rows, f.ResolveGroupPartition(group, o.Topic, o.Partition))
 		}
 	}
 	return rows
+}
+
+// ConsumesSourceTopic reports whether one of the topics of SourceRowsOf satisfies is. It is much cheaper than resolving the rows.
+func (f *Flow) ConsumesSourceTopic(group string, is func(topic string) bool) bool {
+	return slices.ContainsFunc(LookupGroup(f.Src, group).OrZero().Offsets.OrZero(), func(o snapshot.CommittedOffset) bool {
+		return f.isApplicationTopicOfSource(o.Topic) && is(o.Topic)
+	})
+}
+
+func (f *Flow) isApplicationTopicOfSource(topic string) bool {
+	return !f.IsKafkaOrMM2InternalTopic(topic) && !f.IsReplicatedFromTarget(topic)
 }
 
 // HasGroupsOfItsOwn reports whether the flow writes checkpoints for a group that no recorded move has brought to its

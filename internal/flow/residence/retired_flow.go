@@ -143,12 +143,12 @@ func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
 		}
 		return slices.Compact(ids), len(ids) > 0 && !isPartial
 	}
-	mayBeReplicated := func(row flow.GroupPartition) bool {
-		hasMoved := f.Moves != nil && f.Moves.IsOnTarget(row.Group)
-		return hasMoved || !f.SourceTopicFilterDecision(row.Topic).IsExcluded() || isLeftToReturnFlow(f, row.Topic)
-	}
 	for _, g := range f.Src.Groups().OrZero() {
-		consumes := g.Offsets.Unknown() || slices.ContainsFunc(f.SourceRowsOf(g.ID), mayBeReplicated)
+		hasMoved := f.Moves != nil && f.Moves.IsOnTarget(g.ID)
+		mayBeReplicated := func(topic string) bool {
+			return hasMoved || !f.SourceTopicFilterDecision(topic).IsExcluded() || isLeftToReturnFlow(f, topic)
+		}
+		consumes := g.Offsets.Unknown() || f.ConsumesSourceTopic(g.ID, mayBeReplicated)
 		if consumes && g.UsesConsumerProtocol() {
 			ids = append(ids, g.ID)
 		}

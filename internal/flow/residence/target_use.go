@@ -20,8 +20,10 @@ func mayBeUsedOnTarget(row flow.GroupPartition) bool {
 		return false
 	}
 	author := authorByClusters(row)
-	mayBeOfMember := author.MayBe(committer.Member) && isSignOfConsumer(author)
-	return mayBeOfMember || author.Is(committer.Consumer|committer.OwnTool) || mayBeOfStandalone(row) || isConsumedWithoutMembers(row)
+	if author.Is(committer.Consumer | committer.OwnTool) {
+		return true
+	}
+	return isSignOfConsumer(author) && (author.MayBe(committer.Member) || mayBeOfStandalone(row) || isConsumedWithoutMembers(row))
 }
 
 // mayBeOfStandalone reports whether the target offset fits a consumer that uses assign(): the group has had no members on the
