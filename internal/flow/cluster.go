@@ -19,6 +19,8 @@ type Cluster struct {
 	groupByID   map[string]*snapshot.Group
 	groups      snapshot.Fact[[]snapshot.Group]
 	coverage    collected.Coverage
+
+	brokerRelease lazy[mm2.Version]
 }
 
 func newCluster(sc *snapshot.Cluster, groups snapshot.Fact[[]snapshot.Group], coverage collected.Coverage) *Cluster {
@@ -229,7 +231,9 @@ func (c *Cluster) IsBelowMinISR(t *snapshot.Topic, p snapshot.Partition) bool {
 
 // BrokerRelease returns the oldest release that fits the brokers' API versions, or the zero Version if it is unknown.
 func (c *Cluster) BrokerRelease() mm2.Version {
-	oldest, _, _ := strings.Cut(c.Version.ValueOr(""), " ")
-	v, _ := mm2.ParseVersion(oldest + ".0")
-	return v
+	return *c.brokerRelease.get(func() mm2.Version {
+		oldest, _, _ := strings.Cut(c.Version.ValueOr(""), " ")
+		v, _ := mm2.ParseVersion(oldest + ".0")
+		return v
+	})
 }

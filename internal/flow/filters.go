@@ -43,6 +43,7 @@ func (d FilterDecision) ExclusionReason(what string) string {
 type filters struct {
 	compiled        map[[2]string][]*compiledFilter  // one for each connector of a class
 	olderExclusions map[string]*lazy[FilterDecision] // by topic
+	sourceTopics    map[string]*FilterDecision       // cache of SourceTopicFilterDecision
 }
 
 // maxCachedDecisions limits each filter's cache. Caching pays off because every check filters the same groups and topics again.
@@ -57,7 +58,11 @@ type compiledFilter struct {
 }
 
 func newFilters() filters {
-	return filters{compiled: map[[2]string][]*compiledFilter{}, olderExclusions: map[string]*lazy[FilterDecision]{}}
+	return filters{
+		compiled:        map[[2]string][]*compiledFilter{},
+		olderExclusions: map[string]*lazy[FilterDecision]{},
+		sourceTopics:    map[string]*FilterDecision{},
+	}
 }
 
 // applyFilter returns the decision of the connector that comes closest to passing the name.
@@ -182,7 +187,12 @@ func (f *Flow) applyCheckpointTopicFilter(topic string) FilterDecision {
 // SourceTopicFilterDecision applies topics and topics.exclude. A topic passes if it does so in any source connector.
 // Internal topics and cycles are not considered.
 func (f *Flow) SourceTopicFilterDecision(topic string) FilterDecision {
-	return f.applyOlderDefaultExclude(topic, f.applyFilter(SourceConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude, topic))
+	d := f.filters.sourceTopics[topic]
+	if d == nil {
+		d = new(f.applyOlderDefaultExclude(topic, f.applyFilter(SourceConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude, topic)))
+		f.filters.sourceTopics[topic] = d
+	}
+	return *d
 }
 
 // IsExcludedUnintentionally reports whether `topics` includes an application's topic, but the default of topics.exclude keeps it off the

@@ -58,7 +58,8 @@ type Flow struct {
 	perConnector       map[string][]*Flow // cache of PerConnector
 	commitsGroups      lazy[tristate.Value]
 	readsCommitted     lazy[bool]
-	mayDropRecords     lazy[bool]
+	hasTransforms      lazy[bool]
+	toleratesErrors    lazy[bool]
 	emissionRules      lazy[[]mm2.SyncEmissionRule]
 	emitBudget         lazy[int64]
 	commitBudget       lazy[int64]

@@ -12,18 +12,22 @@ import (
 
 // ToleratesErrors reports whether a source connector drops the records that it cannot convert or produce.
 func (f *Flow) ToleratesErrors() bool {
-	return f.AnySourceConnectorHas(mm2.KeyErrorsTolerance, func(value string) bool { return strings.EqualFold(value, "all") })
+	return *f.toleratesErrors.get(func() bool {
+		return f.AnySourceConnectorHas(mm2.KeyErrorsTolerance, func(value string) bool { return strings.EqualFold(value, "all") })
+	})
 }
 
 // HasTransforms reports whether a source connector is known to have transforms, which may drop records or send them elsewhere.
 func (f *Flow) HasTransforms() bool {
-	return f.AnySourceConnectorHas(mm2.KeyTransforms, func(value string) bool { return value != "" })
+	return *f.hasTransforms.get(func() bool {
+		return f.AnySourceConnectorHas(mm2.KeyTransforms, func(value string) bool { return value != "" })
+	})
 }
 
 // MayDropRecords reports whether the source connector may drop records, through a transform or errors.tolerance=all.
 // Snapshots up to d471e32 lack both settings. They count as unset there, or missing records would no longer be reported.
 func (f *Flow) MayDropRecords() bool {
-	return *f.mayDropRecords.get(func() bool { return f.Settings().UnknownReason != nil || f.HasTransforms() || f.ToleratesErrors() })
+	return f.Settings().UnknownReason != nil || f.HasTransforms() || f.ToleratesErrors()
 }
 
 // HasTransactions reports whether a transactional producer has ever used the cluster: the first one makes Kafka create
@@ -41,7 +45,7 @@ func (c *Cluster) HasTransactions() tristate.Value {
 
 // IsSourceCompacted reports whether the source topic's cleanup.policy includes compact.
 func (row GroupPartition) IsSourceCompacted() tristate.Value {
-	return row.Flow.Src.IsCompacted(row.Topic)
+	return *row.partition.isSourceCompacted.get(func() tristate.Value { return row.Flow.Src.IsCompacted(row.Topic) })
 }
 
 // IsTargetCompacted reports whether the target topic's cleanup.policy includes compact.

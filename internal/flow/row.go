@@ -75,11 +75,11 @@ func (row GroupPartition) TargetTopic() snapshot.Fact[*snapshot.Topic] {
 }
 
 func (row GroupPartition) SourcePartition() snapshot.Fact[snapshot.Partition] {
-	return deref(row.partition.source)
+	return row.partition.source
 }
 
 func (row GroupPartition) TargetPartition() snapshot.Fact[snapshot.Partition] {
-	return deref(row.partition.target)
+	return row.partition.target
 }
 
 // TargetEnd returns the log end offset of the target partition.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // rowData is the data of a GroupPartition. About thirty checks query each GroupPartition, so its data is looked up once
@@ -35,12 +36,13 @@ type topicData struct {
 	sourceTopic, targetTopic snapshot.Fact[*snapshot.Topic]
 	filter                   lazy[FilterDecision]
 	hasShrunkPartition       lazy[bool]
+	isSourceCompacted        lazy[tristate.Value]
 	partitions               map[int32]*partitionData
 }
 
 type partitionData struct {
 	*topicData
-	source, target snapshot.Fact[*snapshot.Partition]
+	source, target snapshot.Fact[snapshot.Partition]
 	targetEnd      snapshot.Fact[int64]
 	syncs          snapshot.Fact[*snapshot.PartitionSyncs]
 	recreation     lazy[Recreation]
@@ -81,8 +83,8 @@ func (f *Flow) resolvePartition(topic string, part int32) *partitionData {
 	}
 	syncs := f.syncsByPartition[kafka.TopicPartition{Topic: topic, Partition: part}]
 	p := &partitionData{topicData: t, syncs: entryFact(f.Syncs, syncs)}
-	p.source, p.target = partitionOf(t.sourceTopic, part), partitionOf(t.targetTopic, part)
-	p.targetEnd = LogEnd(deref(p.target))
+	p.source, p.target = deref(partitionOf(t.sourceTopic, part)), deref(partitionOf(t.targetTopic, part))
+	p.targetEnd = LogEnd(p.target)
 	t.partitions[part] = p
 	return p
 }
