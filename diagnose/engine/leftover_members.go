@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -42,15 +41,6 @@ func modelWithoutLeftoverMembers(s *snapshot.Snapshot, o Options) (*flow.Model, 
 		model = withOptions(model, o)
 	}
 	return model, notes
-}
-
-// isStopInQuestion reports whether a stopped flow gets the question which cluster is production. Waiting for its members to
-// expire would not answer that, and would delay the report of a crash.
-func isStopInQuestion(model *flow.Model) bool {
-	return slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool {
-		d := residence.DepartureOf(f)
-		return d != nil && !d.IsOrderly && (f.Retirement == nil || !f.Retirement.IsAccountedFor) && activity.StatusOf(f).MayBeStopped()
-	})
 }
 
 // withEmptyGroups takes sorted IDs. It copies what it changes, because whoever writes offsets must still see the members.

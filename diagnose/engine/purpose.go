@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
@@ -29,10 +28,11 @@ func isAgainstPurpose(code finding.Code, f *flow.Flow) bool {
 	switch {
 	case code == codes.SourceConnectorNotWorking, code == codes.FailbackReinjects:
 		return false
-	case f.Retirement != nil:
+	case residence.IsRetired(f):
 		return code != codes.EvidenceDenied
 	case residence.JudgesOffsets(f):
-		return hasEndedOffsetSync(f) && slices.Contains(codesOfAwaitedOffsets, code)
+		// The finding about the stopped flow names the groups that have yet to move.
+		return residence.DepartureOf(f).HasEndedOffsetSync && slices.Contains(codesOfAwaitedOffsets, code)
 	case !residence.PurposeOf(f).IsOptedOutOfOffsets(): // a return flow, whose failed checkpoint connector is still a fault
 		return finding.IsAboutGroupOffsets(code) && code != codes.CheckpointConnectorNotWorking
 	}
@@ -45,20 +45,6 @@ var codesOfAwaitedOffsets = []finding.Code{
 	codes.GroupWithoutCheckpoint, codes.GroupOffsetSyncDisabled, codes.TargetBehindCheckpoint, codes.TooManyDuplicates,
 }
 
-// hasEndedOffsetSync reports whether the checkpoint connector is at rest, and is meant to be: that protects the groups that have
-// moved from a rewind (KAFKA-19794). The finding about the stopped flow names the groups that have yet to move.
-func hasEndedOffsetSync(f *flow.Flow) bool {
-	haveAllMoved := residence.PurposeOf(f).NoOffsetsBy == mm2.ByClusters
-	status := activity.StatusOf(f)
-	isStoppedForDeparture := residence.DepartureOf(f) != nil && status.IsSwitchedOff() && !f.Model.IsForMove
-	return (haveAllMoved || isStoppedForDeparture) && status.AreCheckpointsAtRest()
-}
-
-func isLeftInOrder(f *flow.Flow) bool {
-	d := residence.DepartureOf(f)
-	return d != nil && d.IsOrderly
-}
-
 // dropFindingsAgainstPurpose applies isAgainstPurpose to what the log and the walk have found, for which no check was asked.
 func (e *engine) dropFindingsAgainstPurpose() {
 	isDropped := func(c *candidate) bool {
@@ -66,7 +52,7 @@ func (e *engine) dropFindingsAgainstPurpose() {
 		if f == nil || !residence.IsJudgedByRecordsAlone(f) || c.finding.Kind == kindExpected {
 			return false
 		}
-		return isAgainstPurpose(c.finding.Code, f) && f.Retirement == nil || c.isOfCheckpointConnector()
+		return isAgainstPurpose(c.finding.Code, f) && !residence.IsRetired(f) || c.isOfCheckpointConnector()
 	}
 	e.candidates = slices.DeleteFunc(e.candidates, isDropped)
 	e.logFindings = slices.DeleteFunc(e.logFindings, isDropped)

@@ -20,7 +20,7 @@ import (
 func (e *engine) unjudgedOffsets(f *flow.Flow, r *finding.Report) (why string) {
 	hasGroup := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
 	isUndeclaredReturn := residence.IsReturnFlow(f) && residence.PurposeOf(f).NoOffsetsBy != mm2.ByDeclaration
-	if hasGroup || f.Retirement != nil || isUndeclaredReturn || f.Model.IsForMove || !e.isWhole {
+	if hasGroup || residence.IsRetired(f) || isUndeclaredReturn || f.Model.IsForMove || !e.isWhole {
 		return ""
 	}
 	switch p := residence.PurposeOf(f); {
@@ -62,7 +62,7 @@ func nameFlowPurposes(model *flow.Model, r *finding.Report) {
 	var notes []string
 	for i, f := range model.Flows {
 		switch info := &r.Flows[i]; {
-		case f.Retirement != nil, isLeftInOrder(f):
+		case residence.DepartureOf(f).IsStopExpected():
 			notes = append(notes, f.Name()+" is stopped")
 		case residence.IsReturnFlow(f) && info.Records == nil:
 			notes = append(notes, f.Name()+" "+outcome.SyncsNoOffsets)
@@ -104,7 +104,7 @@ func summarizeArrival(flows []finding.FlowInfo) string {
 // retired, is for records alone, is a return flow that was seen running, or has handed its consumed topics over to a return flow.
 func needsNoGroups(model *flow.Model, r *finding.Report) bool {
 	isUnexplained := func(f *flow.Flow) bool {
-		if f.Retirement != nil || r.Flows[slices.Index(model.Flows, f)].Records != nil {
+		if residence.IsRetired(f) || r.Flows[slices.Index(model.Flows, f)].Records != nil {
 			return false
 		}
 		if residence.IsReturnFlow(f) {
@@ -123,8 +123,8 @@ func needsNoGroups(model *flow.Model, r *finding.Report) bool {
 // describeUnusedStages rewords the stages that a retired flow, or one without group offsets, does not have.
 func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
 	first, text := finding.StageReplication, "the flow is stopped"
-	isOptedOut := f.Retirement == nil && residence.IsJudgedByRecordsAlone(f)
-	if f.Retirement == nil {
+	isOptedOut := !residence.IsRetired(f) && residence.IsJudgedByRecordsAlone(f)
+	if !residence.IsRetired(f) {
 		if !residence.IsReturnFlow(f) && !isOptedOut {
 			return
 		}

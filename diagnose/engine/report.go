@@ -271,7 +271,7 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	}
 	purpose := residence.PurposeOf(f)
 	out.Purpose = finding.PurposeInfo{Kind: purpose.Kind.String(), Basis: purpose.Basis.String()}
-	if f.Retirement == nil && !isLeftInOrder(f) && out.Running != "no" && f.Src.IsListed() {
+	if !residence.DepartureOf(f).IsStopExpected() && out.Running != "no" && f.Src.IsListed() {
 		out.SignOfStop = activity.StatusOf(f).SignOfStop()
 	}
 	last, _ := activity.LastActivity(f)

@@ -27,7 +27,7 @@ import (
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
 	model, leftovers := modelWithoutLeftoverMembers(s, o)
 	groups, topics, invalid := selection.Patterns(model)
-	e := &engine{model: model, isWhole: o.OnlyCodes == nil}
+	e := &engine{model: model, isWhole: model.IsWholeDiagnosis}
 	if e.isWhole {
 		applyPurposes(model, o.Expect)
 	}
@@ -56,7 +56,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	for i, f := range model.Flows {
 		setAvailability(&r.Flows[i], f)
 		// The lag of a retired flow never shrinks, and would keep alerts firing.
-		if isAtRest := f.Retirement != nil && f.Retirement.IsAccountedFor; o.MeasureLag && !isAtRest {
+		if o.MeasureLag && !residence.DepartureOf(f).IsAccountedFor() {
 			r.Lag = append(r.Lag, activity.MeasureLag(f, topics)...)
 		}
 	}
@@ -65,7 +65,9 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	if o.WaitsForCheckpoints {
 		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r), syncFixRechecks(model, r))
 	}
-	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && e.isWhole && !isPolling && !isStopInQuestion(model) {
+	// Waiting for members to expire would not answer which cluster is production, and would delay the report of a crash.
+	isInQuestion := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return residence.DepartureOf(f).IsStopInQuestion() })
+	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && e.isWhole && !isPolling && !isInQuestion {
 		rechecks = append(rechecks, flow.RecheckRequest{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs})
 	}
 	return r, rechecks
@@ -74,10 +76,10 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 // newModel returns the model of a snapshot, with the groups selected that the run is about.
 func newModel(s *snapshot.Snapshot, o Options) *flow.Model { return withOptions(flow.NewModel(s), o) }
 
-// withOptions also selects the groups, which already depends on each flow's purpose.
+// withOptions also selects the groups. The options must be set before anything asks for a flow's purpose.
 func withOptions(model *flow.Model, o Options) *flow.Model {
 	model.StateFile, model.LagHistory = o.StateFile, o.LagHistory
-	model.IsForMove = o.IsForMove
+	model.IsForMove, model.IsWholeDiagnosis = o.IsForMove, o.OnlyCodes == nil
 	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one
 	selection.Apply(model)
 	return model

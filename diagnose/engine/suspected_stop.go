@@ -26,7 +26,7 @@ var stopTexts = map[finding.Holdup]string{
 func suspectedStop(model *flow.Model, flows [][]assessedPartition) (*finding.SuspectedStop, *finding.OpenQuestion) {
 	var first *assessedPartition
 	for i, rows := range flows {
-		if f := model.Flows[i]; residence.IsBeingLeft(f) || hasEndedOffsetSync(f) { // such a flow is meant to be stopped
+		if f := model.Flows[i]; residence.IsBeingLeft(f) || residence.DepartureOf(f).HasEndedOffsetSync { // such a flow is meant to be stopped
 			continue
 		}
 		for n := range rows {

@@ -69,7 +69,7 @@ func (e *engine) explainByWalk(f *flow.Flow) {
 		namesDiffer := fd.Code == codes.ConfigNotInForce && topicNamingDiffers(c, nil) || fd.Slug == slugs.SourceTargetExchanged
 		return isOfFlow && fd.Severity > finding.Info && (namesDiffer || slices.Contains(misleadingCodes, fd.Code))
 	}
-	if e.model.IsFromPaste() || f.Retirement != nil || slices.ContainsFunc(e.candidates, isMisleading) {
+	if e.model.IsFromPaste() || residence.IsRetired(f) || slices.ContainsFunc(e.candidates, isMisleading) {
 		return
 	}
 	w := walk.Of(f)

@@ -61,7 +61,7 @@ func (d Decision) isNewToMM2() bool {
 	if d.Assessment.MayBeStarting() && StartupUnknownReason(f) == nil {
 		return true
 	}
-	isMeantToSyncOffsets := f.Retirement == nil && residence.JudgesOffsets(f)
+	isMeantToSyncOffsets := !residence.IsRetired(f) && residence.JudgesOffsets(f)
 	return isMeantToSyncOffsets && AwaitsDiscovery(f, d.row.Group)
 }
 

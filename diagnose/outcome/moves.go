@@ -66,8 +66,9 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 		isChecked[g.Group] = true
 	}
 	for _, f := range model.Flows {
+		retirement := residence.DepartureOf(f).Retirement
 		for _, id := range residence.DepartedGroups(f) {
-			if isOnlyDeclared := f.Retirement != nil && slices.Contains(f.Retirement.GroupsWithoutOffsets, id); isChecked[id] || isOnlyDeclared {
+			if isOnlyDeclared := retirement != nil && slices.Contains(retirement.GroupsWithoutOffsets, id); isChecked[id] || isOnlyDeclared {
 				continue
 			}
 			moved := finding.GroupOutcome{
@@ -78,7 +79,7 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 				Duplicates: finding.CountBetween(0, 0),
 				Loss:       finding.Loss{Skipped: finding.CountBetween(0, 0), Unreplicated: finding.CountBetween(0, 0), Missing: finding.CountBetween(0, 0)},
 			}
-			if r := f.Retirement; r != nil && !r.Unreplicated.IsZeroCount() {
+			if retirement != nil && !retirement.Unreplicated.IsZeroCount() {
 				moved.Unreplicated = &finding.CountRange{} // unknown: the flow's count may be of other topics
 			}
 			for _, row := range f.SourceRowsOf(id) {

@@ -35,6 +35,8 @@ type Model struct {
 	// IsForMove is set if the diagnosis precedes a move. A move sets every offset of its groups, leftovers too, and
 	// waits for MirrorMaker 2 by its own rules.
 	IsForMove bool
+	// IsWholeDiagnosis is set if all checks run, and not only those that another command has asked for.
+	IsWholeDiagnosis bool
 	// DisregardsMembers is set if groups are taken for empty, because their members may have died with their cluster.
 	DisregardsMembers bool
 
@@ -81,8 +83,6 @@ type Flow struct {
 	byGroup            map[string][]GroupPartition
 	wantedTopics       map[string]bool // see KeepWantedTopics
 	cache              []cacheEntry
-	Retirement         *Retirement // set by residence.ApplyPurposes; nil unless the flow is retired
-
 }
 
 func (f *Flow) Name() string { return f.name }
@@ -196,18 +196,4 @@ func (m *Model) HasGivenDuplicatesLimit() bool { return m.Snap.Scope.MaxDuplicat
 // MaxDuplicates returns the value of --max-duplicates with which the snapshot is judged.
 func (m *Model) MaxDuplicates() int64 {
 	return cmp.Or(m.Snap.Scope.MaxDuplicates, DefaultMaxDuplicates)
-}
-
-// Retirement describes a flow that is stopped and no longer needed: its groups have left the source, and no producer
-// is seen to write there. cutover asks for that after a failover, and for the return flow after a failback.
-type Retirement struct {
-	MovedGroups []string // sorted
-	// GroupsWithoutOffsets are those of MovedGroups that are on the target only by their declared home.
-	GroupsWithoutOffsets []string
-	// Unreplicated counts the records that are left on the source. It is nil if that is unknown.
-	Unreplicated *finding.CountRange
-	// IsAccountedFor is set if no record is left on the source, or the history has a failover that explains them.
-	IsAccountedFor bool
-	// MayRewindGroups is set if group offset sync still runs for a moved group (KAFKA-19794).
-	MayRewindGroups bool
 }

@@ -42,11 +42,12 @@ func ignoresRemoteTopic(f *flow.Flow, group string) bool {
 // DepartedGroups returns the selected groups that have moved to the target, and whose offsets the flow no longer looks
 // after. A return flow never did.
 func DepartedGroups(f *flow.Flow) (ids []string) {
-	if IsReturnFlow(f) || PurposeOf(f).IsOptedOutOfOffsets() && f.Retirement == nil {
+	retirement := DepartureOf(f).Retirement
+	if IsReturnFlow(f) || PurposeOf(f).IsOptedOutOfOffsets() && retirement == nil {
 		return nil
 	}
-	if f.Retirement != nil {
-		return slices.DeleteFunc(slices.Clone(f.Retirement.MovedGroups), func(id string) bool { return !f.IsGroupSelected(id) })
+	if retirement != nil {
+		return slices.DeleteFunc(slices.Clone(retirement.MovedGroups), func(id string) bool { return !f.IsGroupSelected(id) })
 	}
 	for _, g := range f.Src.Groups().OrZero() {
 		hasLeft := HasFinishedMove(f, g.ID)

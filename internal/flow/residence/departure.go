@@ -1,119 +1,131 @@
 package residence
 
 import (
-	"slices"
-
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// Departure is what the clusters show of a move that no history records: groups of the source consume on the target, and
-// nothing new is seen on the source. A standby that has crashed while a test consumer runs can look the same.
+// Departure says whether production has left a flow's source, and what a stop of the flow then means. The zero value is a flow
+// that nobody has left.
 type Departure struct {
-	Groups []string // those that have arrived on the target, sorted
-	// HasOwnRecords is set if producers appear to write the flow's topics on the target. A test consumer does not.
-	HasOwnRecords bool
-	// Unreplicated counts the records that are left on the source. It is nil if that is unknown.
-	Unreplicated *finding.CountRange
-	// IsOrderly is set if the stop is no fault: an operator has switched the flow off, no record waits, and producers have moved too.
-	IsOrderly bool
-	// IsConfirmed is set if the operator has declared the target as the home of all Groups, or has taken them out of the flow.
-	IsConfirmed bool
+	Stop Stop
+	// Move is nil unless the clusters show a move that no history records. The flow may still run.
+	Move *UnrecordedMove
+	// Retirement is nil unless Stop is Retired.
+	Retirement *Retirement
+	// HasEndedOffsetSync is set if the checkpoint connector is at rest, and is meant to be: that protects the groups that have
+	// moved from a rewind (KAFKA-19794). Replication may go on.
+	HasEndedOffsetSync bool
+
+	appearsLeft bool // the evidence for the flow's purpose
 }
+
+// Stop says how far a departure explains that a flow does not replicate.
+type Stop int
+
+const (
+	// NotLeft means that the flow runs, or that no move is seen beside its stop.
+	NotLeft Stop = iota
+	// StoppedBesideMove means that a move is seen, but does not explain the stop: that has another cause, or is itself in doubt.
+	StoppedBesideMove
+	// StoppedAfterMove means that production appears to be on the target. Only the operator can say whether it is.
+	StoppedAfterMove
+	// StoppedInOrder means that an operator has switched the flow off after its records had arrived. Some groups may have yet to move.
+	StoppedInOrder
+	// Retired means that the flow is stopped and no longer needed.
+	Retired
+)
 
 var departureCache flow.Cache[*Departure]
 
-// DepartureOf returns nil unless production appears to have left the flow's source. The result must not be modified.
+// DepartureOf never returns nil. All connectors of a flow share the result, which must not be modified.
 func DepartureOf(f *flow.Flow) *Departure { return departureCache.PerFlow(f.Whole(), findDeparture) }
 
+// IsRetired reports whether the flow is stopped and no longer needed, so that a diagnosis asks nothing of it.
+func IsRetired(f *flow.Flow) bool { return DepartureOf(f).Stop == Retired }
+
 func findDeparture(f *flow.Flow) *Departure {
-	// Where each cluster is the other's standby, or records are brought back, groups on the target are at home.
-	if HasRecordedFailover(f) || MayBeReturnFlow(f) || IsTwoWay(f) {
-		return nil
+	move := findUnrecordedMove(f)
+	retirement := findRetirement(f, move)
+	d := &Departure{
+		Stop:               stopBeside(f, move),
+		Move:               move,
+		HasEndedOffsetSync: hasEndedOffsetSync(f, move),
+		appearsLeft:        move != nil || retirement != nil,
 	}
-	isStopped := activity.StatusOf(f).MayBeStopped() || MayHaveLostSource(f)
-	// A flow that runs is in question only if the source still lists a group's members, as it does just after its return.
-	hasMembersOnBoth := func(g snapshot.Group) bool { return f.Src.GroupHasMembers(g.ID) && f.Dst.GroupHasMembers(g.ID) }
-	if !isStopped && !slices.ContainsFunc(f.Src.Groups().OrZero(), hasMembersOnBoth) {
-		return nil
-	}
-	ids, _ := groupsSeenOnSource(f)
-	d := &Departure{Groups: sorted.Set(slices.DeleteFunc(ids, func(id string) bool { return !hasArrived(f, id) }))}
-	partitions := replicatedPartitions(f)
-	if len(d.Groups) == 0 || slices.ContainsFunc(partitions, isBeingProducedTo) {
-		return nil
-	}
-	d.HasOwnRecords, d.Unreplicated = hasOwnRecordsOnTarget(f, partitions, d.Groups), countLeftOnSource(f, partitions)
-	d.IsConfirmed = !slices.ContainsFunc(d.Groups, func(group string) bool { return IsMoveInferred(f, group) })
-	isSwitchedOff := mayBeStoppedOnPurpose(f) && activity.StatusOf(f).IsSwitchedOff()
-	d.IsOrderly = isSwitchedOff && d.HasOwnRecords && d.Unreplicated.IsZeroCount() && !f.Model.IsForMove
-	// After an orderly stop, the groups that have yet to move may go on until they have consumed what the source has.
-	showsUse := func(g snapshot.Group) bool {
-		mayDrain := d.IsOrderly && !sorted.Contains(d.Groups, g.ID)
-		return !mayDrain && hasNewCommitOnSource(f, g.ID)
-	}
-	if slices.ContainsFunc(f.Src.Groups().OrZero(), showsUse) || !isStopped && !d.HasOwnRecords {
-		return nil
+	// A command that asks for single checks needs the flow, as a failback needs its return flow. To it, a stop stays a fault.
+	if retirement != nil && f.Model.IsWholeDiagnosis && f.IsSelected() {
+		d.Stop, d.Retirement = Retired, retirement
 	}
 	return d
 }
 
-// hasArrived reports whether a group's consumers work on the target, or did so last. A declared home does not count against
-// that, since nobody edits it during an outage.
-func hasArrived(f *flow.Flow, group string) bool {
-	if f.Drills.Of(group).IsUnderWay() {
+// stopBeside judges the stop of a flow that is not retired. move may be nil.
+func stopBeside(f *flow.Flow, move *UnrecordedMove) Stop {
+	status := activity.StatusOf(f)
+	if move == nil || !status.MayBeStopped() {
+		return NotLeft
+	}
+	// A failed task and a lost source have findings of their own, which name the cause.
+	hasOtherCause := activity.FailureOf(f, flow.SourceConnectorClass) != "" || f.Src.ConnectionFailure != nil
+	// A sign of a stop also arises from a restart or from transaction markers, so a test consumer is not enough beside it.
+	isInDoubt := !status.IsCertainlyStopped() && !move.HasOwnRecords
+	switch {
+	case move.IsOrderly:
+		return StoppedInOrder
+	case hasOtherCause, isInDoubt, f.Model.IsForMove:
+		return StoppedBesideMove
+	}
+	return StoppedAfterMove
+}
+
+func hasEndedOffsetSync(f *flow.Flow, move *UnrecordedMove) bool {
+	status := activity.StatusOf(f)
+	if !status.AreCheckpointsAtRest() {
 		return false
 	}
-	return f.Dst.GroupHasMembers(group) || Of(f, group).Home == OnTarget || slices.ContainsFunc(f.SourceRowsOf(group), mayHaveConsumedLastOnTarget)
+	isSwitchedOffForMove := move != nil && status.IsSwitchedOff() && !f.Model.IsForMove
+	return isSwitchedOffForMove || mm2.PurposeOf(evidenceAtWork(f)).NoOffsetsBy == mm2.ByClusters
 }
 
-// mayHaveConsumedLastOnTarget takes a later checkpoint for a sign that the group has gone on on the source, as after a drill.
-func mayHaveConsumedLastOnTarget(row flow.GroupPartition) bool {
-	committed := row.TargetCommit().OrZero().Time
-	return mayBeUsedOnTarget(row) && (committed == 0 || committed > row.CheckpointTime())
+// ExplainsStop reports whether the departure is what a diagnosis should report about the stop, instead of a fault of MirrorMaker 2.
+func (d *Departure) ExplainsStop() bool { return d.Stop == StoppedAfterMove || d.IsStopExpected() }
+
+// IsStopExpected reports whether the flow is stopped, and is meant to be.
+func (d *Departure) IsStopExpected() bool { return d.Stop == StoppedInOrder || d.Stop == Retired }
+
+// IsStopInQuestion reports whether the right step for the stopped flow depends on which cluster is production.
+func (d *Departure) IsStopInQuestion() bool {
+	return d.Stop != NotLeft && d.Move != nil && !d.Move.IsOrderly && !d.IsAccountedFor()
 }
 
-func hasNewCommitOnSource(f *flow.Flow, group string) bool {
-	hasAdvanced := func(row flow.GroupPartition) bool {
-		_, hasChanged := row.PreviousSourceOffset()
-		return hasChanged && f.IsReplicatedTopic(row.Topic)
+// IsAccountedFor reports whether the flow is retired, and has left no record on the source that the history does not explain.
+func (d *Departure) IsAccountedFor() bool { return d.Stop == Retired && d.Retirement.IsAccountedFor }
+
+// IsSettled reports whether the flow is retired, the operator has answered for the consumers, and the target's records for the
+// producers.
+func (d *Departure) IsSettled() bool {
+	return d.Stop == Retired && d.Move != nil && d.Move.IsConfirmed && d.Move.HasOwnRecords
+}
+
+func (d *Departure) maySourceBeInUse() bool {
+	if d.Stop == Retired {
+		return !d.Retirement.Unreplicated.IsZeroCount()
 	}
-	return f.InPreviousSnapshot() != nil && slices.ContainsFunc(f.SourceRowsOf(group), hasAdvanced)
+	return d.Move != nil && !d.Move.IsOrderly
 }
 
-// hasOwnRecordsOnTarget reports whether a replicated topic has records on the target that did not come from the source.
-func hasOwnRecordsOnTarget(f *flow.Flow, partitions []flow.GroupPartition, groups []string) bool {
-	return slices.ContainsFunc(partitions, func(row flow.GroupPartition) bool {
-		if row.TargetTopicName == row.Topic {
-			return hasSurplusOnTarget(row)
+// producerRecheckMs is how long to wait before looking again for producers on the source of a flow that appears to be left.
+const producerRecheckMs = 5000
+
+// RechecksForProducers requests a second snapshot if a stopped flow appears to be left, and has unreplicated records. One
+// snapshot does not show whether more are arriving.
+func RechecksForProducers(model *flow.Model) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		if DepartureOf(f).maySourceBeInUse() && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
+			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: producerRecheckMs}}
 		}
-		// An old topic of the same name shows nothing, so a group must have consumed from it.
-		return slices.ContainsFunc(groups, func(group string) bool {
-			return f.Dst.CommittedOffset(group, row.Topic, row.Part).OrZero().Offset > 0
-		})
-	})
-}
-
-// hasSurplusOnTarget reports whether the target's log has grown by more than replication explains: beyond the source's since the
-// newest offset sync, or at all while replication is down. Exactly-once adds transaction markers (KIP-618).
-func hasSurplusOnTarget(row flow.GroupPartition) bool {
-	targetEnd, isKnown := row.TargetLogEndOffset()
-	if earlier, exists := row.InPreviousSnapshot(); exists && isKnown && activity.StatusOf(earlier.Flow).IsReplicationDown() {
-		if before, wasKnown := earlier.TargetLogEndOffset(); wasKnown && targetEnd > before {
-			return true
-		}
 	}
-	syncs := row.SyncSummary().OrZero()
-	sourceEnd, hasSourceEnd := row.SourcePartition().OrZero().End.Value()
-	if syncs == nil || !isKnown || !hasSourceEnd {
-		return false
-	}
-	sinceSync := sourceEnd - syncs.Newest.Upstream
-	if row.Flow.MayUseExactlyOnce() {
-		sinceSync *= 2 // at most one marker follows each record
-	}
-	return targetEnd-syncs.Newest.Downstream > sinceSync
+	return nil
 }

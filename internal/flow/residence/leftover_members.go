@@ -19,8 +19,8 @@ func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string)
 	var departed []string
 	if HasRecordedFailover(f) {
 		departed = f.Moves.FailedOver
-	} else if d := DepartureOf(f); d != nil && !f.Model.IsForMove && mayHaveHadOutage(f, d) {
-		departed = d.Groups
+	} else if move := DepartureOf(f).Move; move != nil && !f.Model.IsForMove && mayHaveHadOutage(f, move) {
+		departed = move.Groups
 	}
 	if msOfSourceInView(f, readableSince) >= LeftoverMembersMs {
 		return nil
@@ -39,8 +39,8 @@ func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string)
 
 // mayHaveHadOutage is false if only a deliberate stop and consumers on the target suggest a move. Without its members on the
 // source, the group of a test would then look as if it had moved.
-func mayHaveHadOutage(f *flow.Flow, d *Departure) bool {
-	return d.HasOwnRecords || !activity.StatusOf(f).IsSwitchedOff()
+func mayHaveHadOutage(f *flow.Flow, move *UnrecordedMove) bool {
+	return move.HasOwnRecords || !activity.StatusOf(f).IsSwitchedOff()
 }
 
 // msOfSourceInView is a lower bound for how long the source has been back. No API reports when a broker started.

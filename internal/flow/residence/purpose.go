@@ -13,15 +13,20 @@ var purposeCache flow.Cache[mm2.Purpose]
 // PurposeOf says what the flow is for. All connectors of a flow share its purpose.
 func PurposeOf(f *flow.Flow) mm2.Purpose {
 	return purposeCache.PerFlow(f.Whole(), func(f *flow.Flow) mm2.Purpose {
-		return mm2.PurposeOf(mm2.PurposeEvidence{
-			Declared:              f.Model.Snap.Scope.Purposes.Of(f.Name()),
-			HasRecordedFailover:   HasRecordedFailover(f),
-			AppearsLeft:           DepartureOf(f) != nil || retirementOf(f) != nil,
-			IsReturnFlow:          IsReturnFlow(f),
-			AreOffsetsSwitchedOff: areOffsetsSwitchedOff(f),
-			HaveAllGroupsMoved:    haveAllGroupsMoved(f),
-		})
+		evidence := evidenceAtWork(f)
+		evidence.HasRecordedFailover, evidence.AppearsLeft = HasRecordedFailover(f), DepartureOf(f).appearsLeft
+		return mm2.PurposeOf(evidence)
 	})
+}
+
+// evidenceAtWork says what the flow is for, unless it is being left.
+func evidenceAtWork(f *flow.Flow) mm2.PurposeEvidence {
+	return mm2.PurposeEvidence{
+		Declared:              f.Model.Snap.Scope.Purposes.Of(f.Name()),
+		IsReturnFlow:          IsReturnFlow(f),
+		AreOffsetsSwitchedOff: areOffsetsSwitchedOff(f),
+		HaveAllGroupsMoved:    haveAllGroupsMoved(f),
+	}
 }
 
 // IsBeingLeft reports whether production has gone to the flow's target, or appears to have.
@@ -61,8 +66,8 @@ func IsJudgedByRecordsAlone(f *flow.Flow) bool {
 func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string) bool) {
 	for _, f := range model.Flows {
 		isForRecords := PurposeOf(f).IsOptedOutOfOffsets()
-		switch f.Retirement = retirementOf(f); {
-		case f.Retirement != nil:
+		switch {
+		case IsRetired(f):
 			f.GroupPartitions, f.ReturnedPartitions = nil, nil
 		case isForRecords && !f.SelectedByFlag.Groups && !model.IsForMove:
 			f.KeepWantedTopics()

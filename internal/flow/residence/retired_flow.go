@@ -12,12 +12,22 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var retirementCache flow.Cache[*flow.Retirement]
+// Retirement describes a flow that is stopped and no longer needed: its groups have left the source, and no producer
+// is seen to write there. cutover asks for that after a failover, and for the return flow after a failback.
+type Retirement struct {
+	MovedGroups []string // sorted
+	// GroupsWithoutOffsets are those of MovedGroups that are on the target only by their declared home.
+	GroupsWithoutOffsets []string
+	// Unreplicated counts the records that are left on the source. It is nil if that is unknown.
+	Unreplicated *finding.CountRange
+	// IsAccountedFor is set if no record is left on the source, or the history has a failover that explains them.
+	IsAccountedFor bool
+	// MayRewindGroups is set if group offset sync still runs for a moved group (KAFKA-19794).
+	MayRewindGroups bool
+}
 
-// retirementOf returns nil unless the flow is stopped, and all its groups have left the source.
-func retirementOf(f *flow.Flow) *flow.Retirement { return retirementCache.PerFlow(f, findRetirement) }
-
-func findRetirement(f *flow.Flow) *flow.Retirement {
+// findRetirement returns nil unless the flow is stopped, and all its groups have left the source. move may be nil.
+func findRetirement(f *flow.Flow, move *UnrecordedMove) *Retirement {
 	if !mayBeStoppedOnPurpose(f) {
 		return nil
 	}
@@ -31,10 +41,10 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 	if slices.ContainsFunc(partitions, isBeingProducedTo) {
 		return nil
 	}
-	if d := DepartureOf(f); d != nil && mayHaveCrashedBesideTest(f, d) {
+	if move != nil && mayHaveCrashedBesideTest(f, move) {
 		return nil
 	}
-	r := &flow.Retirement{MovedGroups: moved, Unreplicated: countLeftOnSource(f, partitions)}
+	r := &Retirement{MovedGroups: moved, Unreplicated: countLeftOnSource(f, partitions)}
 	if f.Moves == nil { // otherwise the history has the offsets that a move has set, and cutover status compares them
 		r.GroupsWithoutOffsets = groupsWithoutOffsets(f, moved)
 	}
@@ -58,9 +68,9 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 // mayHaveCrashedBesideTest reports whether a silent process may not have been stopped on purpose. Unlike a connector's state or
 // a disabled flow, silence is also what a crash leaves. A test may produce too, so the target's own records count only if the
 // groups are certain to have no members on the source.
-func mayHaveCrashedBesideTest(f *flow.Flow, d *Departure) bool {
-	haveApplicationsMoved := d.HasOwnRecords && !f.Model.DisregardsMembers
-	return !activity.StatusOf(f).IsSwitchedOff() && !d.IsConfirmed && !haveApplicationsMoved && !MayHaveLostSource(f)
+func mayHaveCrashedBesideTest(f *flow.Flow, move *UnrecordedMove) bool {
+	haveApplicationsMoved := move.HasOwnRecords && !f.Model.DisregardsMembers
+	return !activity.StatusOf(f).IsSwitchedOff() && !move.IsConfirmed && !haveApplicationsMoved && !MayHaveLostSource(f)
 }
 
 // groupsWithoutOffsets returns those of the groups that are known to have neither members nor offsets on the target.
@@ -195,20 +205,4 @@ func recordsLeftOnSource(row flow.GroupPartition) *finding.CountRange {
 		return waiting
 	}
 	return finding.CountBetween(0, 0)
-}
-
-// producerRecheckMs is how long to wait before looking again for producers on the source of a flow that appears to be left.
-const producerRecheckMs = 5000
-
-// RechecksForProducers requests a second snapshot if a stopped flow appears to be left, and has unreplicated records. One
-// snapshot does not show whether more are arriving.
-func RechecksForProducers(model *flow.Model) []flow.RecheckRequest {
-	for _, f := range model.Flows {
-		r, d := f.Retirement, DepartureOf(f)
-		mayBeInUse := r != nil && !r.Unreplicated.IsZeroCount() || r == nil && d != nil && !d.IsOrderly
-		if mayBeInUse && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: producerRecheckMs}}
-		}
-	}
-	return nil
 }

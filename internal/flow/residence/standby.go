@@ -78,7 +78,7 @@ func SyncedTowardsHome(f *flow.Flow, group string) (flow.GroupPartition, bool) {
 // GroupsWithoutStandby returns the selected groups of the source that read a topic which was replicated once, and is
 // excluded now. A failback under IdentityReplicationPolicy ends so.
 func GroupsWithoutStandby(f *flow.Flow) (ids []string) {
-	if !JudgesOffsets(f) || f.Retirement != nil {
+	if !JudgesOffsets(f) || IsRetired(f) {
 		return nil
 	}
 	isCutOff := map[string]bool{}

@@ -19,37 +19,26 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
-// isStoppedAfterDeparture reports whether replication has stopped, or may have, while production appears to be on the target.
-// A failed task and a lost source have findings of their own, which name the cause.
-func isStoppedAfterDeparture(f *flow.Flow) bool {
-	hasOtherCause := activity.FailureOf(f, flow.SourceConnectorClass) != "" || f.Src.ConnectionFailure != nil
-	d, status := residence.DepartureOf(f), activity.StatusOf(f)
-	if d == nil || hasOtherCause || f.Model.IsForMove {
-		return false
-	}
-	// A sign of a stop also arises from a restart or from transaction markers, so a test consumer is not enough beside it.
-	return status.IsCertainlyStopped() || status.MayBeStopped() && d.HasOwnRecords
-}
-
 // flowBeingLeft is a stopped flow whose groups, or some of them, consume on the target, although no move is recorded.
 type flowBeingLeft struct {
-	flow      *flow.Flow
-	departure *residence.Departure
+	flow     *flow.Flow
+	move     *residence.UnrecordedMove
+	stranded []string // see strandedGroups
 }
 
 func (p flowBeingLeft) Finding() *finding.Finding {
-	f, d := p.flow, p.departure
-	fd := &finding.Finding{Cause: p.describeStop() + ". " + p.describeDeparture(), Consequence: p.describeLeftBehind()}
+	f, move := p.flow, p.move
+	fd := &finding.Finding{Cause: p.describeStop() + ". " + p.describeMove(), Consequence: p.describeLeftBehind()}
 	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) == "" {
 		fd.Slug = slugs.MM2NotRunning
 	}
-	fd.AddEvidence("groups on "+f.Target, len(d.Groups))
-	fd.Confirm(repair.DescribeGroupCommand(f.Dst, d.Groups[0]), repair.DescribeGroupCommand(f.Src, d.Groups[0]))
-	switch stranded := strandedGroups(f); {
-	case d.IsOrderly && len(stranded) == 0:
+	fd.AddEvidence("groups on "+f.Target, len(move.Groups))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, move.Groups[0]), repair.DescribeGroupCommand(f.Src, move.Groups[0]))
+	switch {
+	case move.IsOrderly && len(p.stranded) == 0:
 		fd.Title, fd.Severity, fd.Kind = "The flow is stopped, and production has moved to "+f.Target, finding.Info, "retired"
 		fd.Notice = f.Name() + " is stopped, as expected during a move; no record is left on " + f.Source
-	case d.IsOrderly:
+	case move.IsOrderly:
 		fd.Title, fd.Severity = "The flow is stopped, and has left groups without a current offset", finding.Warning
 	case activity.StatusOf(f).IsCertainlyStopped():
 		fd.Title = "Replication has stopped, and production may have moved to " + f.Target
@@ -65,34 +54,34 @@ func (p flowBeingLeft) describeStop() string {
 	return cmp.Or(activity.SourceConnectorDownReason(p.flow), silence, activity.StatusOf(p.flow).SignOfStop(), "the flow is disabled")
 }
 
-func (p flowBeingLeft) describeDeparture() string {
-	f, d := p.flow, p.departure
-	text := fmt.Sprintf("Consumers of %s have run on %s", flow.JoinTruncated(d.Groups, 3), f.Target)
-	if d.HasOwnRecords {
+func (p flowBeingLeft) describeMove() string {
+	f, move := p.flow, p.move
+	text := fmt.Sprintf("Consumers of %s have run on %s", flow.JoinTruncated(move.Groups, 3), f.Target)
+	if move.HasOwnRecords {
 		text += ", which has new records of its own"
 	}
-	if ms := f.MsSincePreviousSnapshot(); ms > 0 && !d.IsOrderly {
+	if ms := f.MsSincePreviousSnapshot(); ms > 0 && !move.IsOrderly {
 		text += fmt.Sprintf(". In %s, %s got no new record or commit", finding.FormatAge(ms), f.Source)
 	}
 	return text
 }
 
 func (p flowBeingLeft) describeLeftBehind() string {
-	f, count := p.flow, p.departure.Unreplicated
+	f, count := p.flow, p.move.Unreplicated
 	left := count.WithNoun("unreplicated record")
 	if count.IsZeroCount() {
 		left = "no unreplicated record"
 	}
-	if stranded := strandedGroups(f); len(stranded) > 0 {
-		left += fmt.Sprintf(", and %s without a current offset on %s", flow.JoinTruncated(stranded, 3), f.Target)
+	if len(p.stranded) > 0 {
+		left += fmt.Sprintf(", and %s without a current offset on %s", flow.JoinTruncated(p.stranded, 3), f.Target)
 	}
 	return fmt.Sprintf("Left on %s: %s.", f.Source, left)
 }
 
 func (p flowBeingLeft) Fixes(check.MergedFinding) []repair.Fix {
-	f, stranded := p.flow, strandedGroups(p.flow)
+	f, stranded := p.flow, p.stranded
 	switch {
-	case !p.departure.IsOrderly:
+	case !p.move.IsOrderly:
 		return answersOnProduction(f, stranded)
 	case len(stranded) == 0:
 		return repair.KafkaFix("Keep the flow stopped, and start the remaining consumers on "+f.Target+" once they have stopped on "+f.Source+".", 0)
@@ -107,13 +96,12 @@ func adviceForStrandedGroups(f *flow.Flow) string {
 
 // strandedGroups returns the groups that have not moved and lack a safe and recent offset on the target, if MirrorMaker 2 will not
 // give them one.
-func strandedGroups(f *flow.Flow) []string {
+func strandedGroups(f *flow.Flow, move *residence.UnrecordedMove) []string {
 	if !activity.StatusOf(f).AreCheckpointsAtRest() || !residence.JudgesOffsets(f) {
 		return nil
 	}
-	d := residence.DepartureOf(f)
 	rows := check.RowsWhere(f.GroupPartitions, func(row flow.GroupPartition) bool {
-		if row.Part < 0 || slices.Contains(d.Groups, row.Group) || !row.KnownToPassCheckpointFilters() || outcome.LeftoverOf(row) != outcome.NoLeftover {
+		if row.Part < 0 || slices.Contains(move.Groups, row.Group) || !row.KnownToPassCheckpointFilters() || outcome.LeftoverOf(row) != outcome.NoLeftover {
 			return false
 		}
 		predicted := outcome.Predict(row).Outcome
@@ -148,7 +136,8 @@ func translateSteps(f *flow.Flow, groups []string) []repair.Step {
 // answersOnProduction gives a fix to each answer, since only the operator knows whether the consumers on the target are the real
 // ones. The likelier answer comes first: producers on the target speak for a move.
 func answersOnProduction(f *flow.Flow, stranded []string) []repair.Fix {
-	if isMoveSettled(f) {
+	d := residence.DepartureOf(f)
+	if d.IsSettled() {
 		stay := stayOnTargetFix(f, stranded)
 		stay.If = gate.Condition{}
 		return []repair.Fix{stay}
@@ -167,16 +156,10 @@ func answersOnProduction(f *flow.Flow, stranded []string) []repair.Fix {
 	case activity.HaveWorkersLeft(f), activity.IsWorkerSilent(f): // no REST API would answer a restart
 		start.Text, start.Steps, start.Effects = "Start MirrorMaker 2's workers again.", nil, repair.OnFlow(gate.Start, f)
 	}
-	if d := residence.DepartureOf(f); d != nil && !d.HasOwnRecords && f.Retirement == nil {
+	if d.Move != nil && !d.Move.HasOwnRecords && d.Stop != residence.Retired {
 		return []repair.Fix{start, stayOnTargetFix(f, stranded)}
 	}
 	return []repair.Fix{stayOnTargetFix(f, stranded), start}
-}
-
-// isMoveSettled reports whether the operator has answered for the consumers, and the target's records for the producers.
-func isMoveSettled(f *flow.Flow) bool {
-	d := residence.DepartureOf(f)
-	return f.Retirement != nil && d != nil && d.IsConfirmed && d.HasOwnRecords
 }
 
 func keepStoppedAdvice(f *flow.Flow) string {
@@ -186,10 +169,10 @@ func keepStoppedAdvice(f *flow.Flow) string {
 // stayOnTargetFix ends with the record of the failover, since cutover status then has the export of the lost records and the way back.
 func stayOnTargetFix(f *flow.Flow, stranded []string) repair.Fix {
 	fix := repair.Fix{Mode: mm2.ModeKafka, If: gate.ProductionMovedTo(f.Target), Text: keepStoppedAdvice(f), Steps: translateSteps(f, stranded)}
-	switch {
-	case f.Retirement == nil:
+	switch d := residence.DepartureOf(f); {
+	case d.Stop != residence.Retired:
 		fix.Text += fmt.Sprintf(" If production will never move back, put `homes: {\"*\": %s}` in .mm2doctor.yaml instead of recording the failover.", f.Target)
-	case isMoveSettled(f):
+	case d.IsSettled():
 		fix.Text += " To move back, see mm2doctor explain way-back."
 		fix.Steps = append(fix.Steps, exportStep(f))
 		return fix

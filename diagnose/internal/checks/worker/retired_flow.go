@@ -13,10 +13,13 @@ import (
 )
 
 // retiredFlow is a flow that is stopped after its groups have left the source.
-type retiredFlow struct{ flow *flow.Flow }
+type retiredFlow struct {
+	flow       *flow.Flow
+	retirement *residence.Retirement
+}
 
 func (p retiredFlow) Finding() *finding.Finding {
-	f, r := p.flow, p.flow.Retirement
+	f, r := p.flow, p.retirement
 	fd := &finding.Finding{
 		Title:    "The flow is stopped, and its groups have left " + f.Source,
 		Severity: finding.Info,
@@ -46,7 +49,7 @@ func (p retiredFlow) Finding() *finding.Finding {
 		fd.Title, fd.Severity = "The flow is stopped, and may have left records on "+f.Source, finding.Warning
 		fd.Consequence = fmt.Sprintf("Either the flow was stopped on purpose after a failover, or it stopped too "+
 			"early and the groups on %s are missing records.", f.Target)
-		if isMoveSettled(f) {
+		if residence.DepartureOf(f).IsSettled() {
 			fd.Consequence = "Consumers on " + f.Target + " never receive these records."
 		}
 	}
@@ -58,23 +61,23 @@ func (p retiredFlow) Finding() *finding.Finding {
 }
 
 func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
-	f := p.flow
+	f, r := p.flow, p.retirement
 	keep := repair.Fix{Mode: mm2.ModeKafka, Text: "Keep the flow stopped."}
 	if mayHaveHistory(f) {
 		keep.Steps = []repair.Step{repair.CutoverStatusStep(f)}
 	}
-	stranded := f.Retirement.GroupsWithoutOffsets
+	stranded := r.GroupsWithoutOffsets
 	if len(stranded) > 0 {
 		keep.Text, keep.Steps = keep.Text+" "+adviceForStrandedGroups(f), append(keep.Steps, translateSteps(f, stranded)...)
 	}
 	fixes := []repair.Fix{keep}
-	if !f.Retirement.IsAccountedFor {
+	if !r.IsAccountedFor {
 		fixes = answersOnProduction(f, stranded)
 	}
-	if !f.Retirement.IsAccountedFor && f.Moves != nil { // cutover status has the next steps, such as saving the records
+	if !r.IsAccountedFor && f.Moves != nil { // cutover status has the next steps, such as saving the records
 		fixes[0].Text, fixes[0].Steps = keepStoppedAdvice(f), keep.Steps
 	}
-	if f.Retirement.MayRewindGroups {
+	if r.MayRewindGroups {
 		fixes[0].Text += " Stop its checkpoint connector, or add the groups to groups.exclude."
 		fixes[0].Effects = repair.OnConnectors(gate.Stop, f, flow.CheckpointConnectorClass)
 	}

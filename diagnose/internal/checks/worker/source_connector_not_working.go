@@ -25,11 +25,11 @@ var sourceConnector = check.Check{
 // findStoppedReplication reports a source connector that is down, or a MirrorMaker 2 that is not running at all. The
 // latter needs its own test, because a process that dies leaves RUNNING in the status topic.
 func findStoppedReplication(f *flow.Flow) check.Problem {
-	if f.Retirement != nil {
-		return retiredFlow{f}
-	}
-	if isStoppedAfterDeparture(f) {
-		return flowBeingLeft{f, residence.DepartureOf(f)}
+	switch d := residence.DepartureOf(f); {
+	case d.Stop == residence.Retired:
+		return retiredFlow{f, d.Retirement}
+	case d.ExplainsStop():
+		return flowBeingLeft{f, d.Move, strandedGroups(f, d.Move)}
 	}
 	if why := activity.ConnectorDownReason(f, flow.SourceConnectorClass); why != "" {
 		return stoppedSourceConnector{flow: activity.DownConnector(f, flow.SourceConnectorClass), why: why}
@@ -73,7 +73,7 @@ func (p stoppedWithSource) Fixes(check.MergedFinding) []repair.Fix {
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
 func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if f.Retirement != nil || isStoppedAfterDeparture(f) || activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
+	if residence.DepartureOf(f).ExplainsStop() || activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		return nil
 	}
 	switch liveness := activity.StatusOf(f).Process; liveness {
