@@ -84,9 +84,23 @@ func (p flowBeingLeft) Fixes(check.MergedFinding) []repair.Fix {
 	case !p.move.IsOrderly:
 		return answersOnProduction(f, stranded)
 	case len(stranded) == 0:
-		return repair.KafkaFix("Keep the flow stopped, and start the remaining consumers on "+f.Target+" once they have stopped on "+f.Source+".", 0)
+		return []repair.Fix{{
+			Mode:    mm2.ModeKafka,
+			Text:    "Keep the flow stopped, and start the remaining consumers on " + f.Target + " once they have stopped on " + f.Source + ".",
+			Effects: repair.OnGroups(gate.Start, f.Target, p.remainingGroups()...),
+		}}
 	}
 	return repair.KafkaFix("Keep the flow stopped. "+adviceForStrandedGroups(f), 0, translateSteps(f, stranded)...)
+}
+
+// remainingGroups returns the groups that have yet to move.
+func (p flowBeingLeft) remainingGroups() (groups []string) {
+	for _, row := range p.flow.GroupPartitions {
+		if !sorted.Contains(p.move.Groups, row.Group) {
+			groups = append(groups, row.Group)
+		}
+	}
+	return sorted.Set(groups)
 }
 
 func adviceForStrandedGroups(f *flow.Flow) string {
