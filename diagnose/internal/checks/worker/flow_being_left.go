@@ -36,7 +36,7 @@ func (p flowBeingLeft) Finding() *finding.Finding {
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, move.Groups[0]), repair.DescribeGroupCommand(f.Src, move.Groups[0]))
 	switch {
 	case move.IsOrderly && len(p.stranded) == 0:
-		fd.Title, fd.Severity, fd.Kind = "The flow is stopped, and production has moved to "+f.Target, finding.Info, "retired"
+		fd.Title, fd.Severity, fd.Kind = "The flow is stopped, and production has moved to "+f.Target, finding.Info, kindExpectedStop
 		fd.Notice = f.Name() + " is stopped, as expected during a move; no record is left on " + f.Source
 	case move.IsOrderly:
 		fd.Title, fd.Severity = "The flow is stopped, and has left groups without a current offset", finding.Warning

@@ -12,6 +12,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
+// kindExpectedStop keeps the finding about a flow that is meant to be stopped from being merged with one about a fault.
+const kindExpectedStop = "expected stop"
+
 // retiredFlow is a flow that is stopped after its groups have left the source.
 type retiredFlow struct {
 	flow       *flow.Flow
@@ -23,7 +26,7 @@ func (p retiredFlow) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Title:    "The flow is stopped, and its groups have left " + f.Source,
 		Severity: finding.Info,
-		Kind:     "retired",
+		Kind:     kindExpectedStop,
 		Notice:   f.Name() + " is stopped, as expected after a move",
 		Cause: fmt.Sprintf("%s is stopped, and no group that it covers is known to be left on %s",
 			f.Name(), f.Source),
