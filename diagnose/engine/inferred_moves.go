@@ -2,7 +2,6 @@ package engine
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -25,10 +24,7 @@ func nameInferredMoves(r *finding.Report) {
 	if !skipped.IsExact() {
 		skipped.Min = 0 // the proved minimum is far too low, and would play the risk down
 	}
-	s := &r.Summary
 	note := fmt.Sprintf("the move of %s is only inferred: if that was a test, a failover skips %s",
 		flow.JoinTruncated(groups, 3), skipped.WithNoun("record"))
-	s.Text += "; " + note
-	s.Detail = strings.TrimPrefix(s.Detail+"; "+note, "; ") + ". To settle that, declare the group's home under homes: in " +
-		".mm2doctor.yaml, and run this command again"
+	appendNote(&r.Summary, note, ". To settle that, declare the group's home under homes: in .mm2doctor.yaml, and run this command again")
 }

@@ -26,14 +26,9 @@ func namePossibleLoss(model *flow.Model, r *finding.Report) {
 
 // addToSummary does nothing if the note is empty. The advice is left out of the one-line summary.
 func addToSummary(s *finding.Summary, note, advice string) {
-	if note == "" {
-		return
+	if note != "" {
+		appendNote(s, note, " ("+advice+")")
 	}
-	s.Text += "; " + note
-	if s.Detail != "" {
-		s.Detail += "; "
-	}
-	s.Detail += note + " (" + advice + ")"
 }
 
 func describePossiblyMissing(rows []finding.PartitionResult) string {

@@ -80,8 +80,7 @@ func nameFlowPurposes(model *flow.Model, r *finding.Report) {
 	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
 		setSummaryText(s, note, "", "")
 	default:
-		s.Text += "; " + note
-		s.Detail = strings.TrimPrefix(s.Detail+"; "+note, "; ")
+		appendNote(s, note, "")
 	}
 }
 

@@ -163,8 +163,7 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 	}
 	s.Headline, s.Text = s.Headline+limits, s.Text+limits
 	if len(onBoth) > 0 && s.ExpectedGroups > 0 {
-		note := "; on both clusters by design, and not checked: " + list(onBoth)
-		s.Text, s.Detail = s.Text+note, strings.TrimPrefix(s.Detail+note, "; ")
+		appendNote(s, "on both clusters by design, and not checked: "+list(onBoth), "")
 	}
 }
 
@@ -205,6 +204,15 @@ func setSummaryText(s *finding.Summary, headline, separator, detail string) {
 	if detail != "" {
 		s.Text += separator + detail
 	}
+}
+
+// appendNote adds a clause to the one-line summary and to its detail. Only the detail gets the suffix, which has the advice.
+func appendNote(s *finding.Summary, note, suffix string) {
+	s.Text += "; " + note
+	if s.Detail != "" {
+		s.Detail += "; "
+	}
+	s.Detail += note + suffix
 }
 
 func setSummaryWithExample(s *finding.Summary, headline, example string) {
