@@ -15,25 +15,25 @@ import (
 
 // This file words the summary of flows that are no ordinary standby. The verdict would promise too much without that.
 
-// unjudgedOffsets says why no group is expected to resume along a flow whose records are all that is judged. It returns "" for
-// any other flow, and for an undeclared return flow, whose groups still show whether their records arrive.
-func (e *engine) unjudgedOffsets(f *flow.Flow, r *finding.Report) (why string) {
+// unjudgedOffsets says why no group is expected to resume along a flow whose records are all that is judged. An undeclared
+// return flow is not one, since its groups still show whether their records arrive.
+func (e *engine) unjudgedOffsets(f *flow.Flow, r *finding.Report) finding.UnjudgedReason {
 	hasGroup := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
 	isUndeclaredReturn := residence.IsReturnFlow(f) && residence.PurposeOf(f).NoOffsetsBy != mm2.ByDeclaration
 	if hasGroup || residence.IsRetired(f) || isUndeclaredReturn || f.Model.IsForMove || !e.isWhole {
-		return ""
+		return finding.OffsetsAreJudged
 	}
 	switch p := residence.PurposeOf(f); {
 	case f.SelectedByFlag.Groups && p.IsOptedOutOfOffsets():
-		return ""
+		return finding.OffsetsAreJudged
 	case p.NoOffsetsBy == mm2.ByDeclaration:
-		return "as declared"
+		return finding.UnjudgedByDeclaration
 	case p.NoOffsetsBy == mm2.BySettings:
-		return "as their sync is off"
+		return finding.UnjudgedBySettings
 	case e.ignoredOffsetSync(f) != nil:
-		return "as their findings are ignored"
+		return finding.UnjudgedByIgnoreEntry
 	}
-	return ""
+	return finding.OffsetsAreJudged
 }
 
 // ignoredOffsetSync returns the finding that the flow syncs no group offsets, if the operator ignores it. Otherwise it returns nil.
@@ -50,7 +50,7 @@ func (e *engine) ignoredOffsetSync(f *flow.Flow) *candidate {
 // addRecordsOfFlows sets Records on each flow whose records are all that is judged.
 func (e *engine) addRecordsOfFlows(r *finding.Report, topics []flow.NamePattern) {
 	for i, f := range e.model.Flows {
-		if why := e.unjudgedOffsets(f, r); why != "" {
+		if why := e.unjudgedOffsets(f, r); why != finding.OffsetsAreJudged {
 			r.Flows[i].Records, r.Flows[i].UnjudgedOffsets = new(outcome.RecordsOf(f, topics)), why
 		}
 	}
@@ -85,7 +85,7 @@ func nameFlowPurposes(model *flow.Model, r *finding.Report) {
 }
 
 func describeArrival(f *finding.FlowInfo) string {
-	return f.Records.Headline() + "; offsets are not judged, " + f.UnjudgedOffsets
+	return f.Records.Headline() + "; offsets are not judged, " + f.UnjudgedOffsets.String()
 }
 
 func areAllForRecords(r *finding.Report) bool {

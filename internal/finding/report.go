@@ -73,9 +73,9 @@ type FlowInfo struct {
 	CheckpointSeconds int64       `json:"-"`
 	GroupSyncSeconds  int64       `json:"-"`
 	Purpose           PurposeInfo `json:"purpose"`
-	// Records is set if the flow's records are all that is judged. UnjudgedOffsets then says why, such as "as declared".
+	// Records is set if the flow's records are all that is judged. UnjudgedOffsets then says why.
 	Records         *RecordArrival `json:"records,omitempty"`
-	UnjudgedOffsets string         `json:"-"`
+	UnjudgedOffsets UnjudgedReason `json:"-"`
 	// IsIdle is set if other flows have groups to judge, and this one has neither a group nor a problem.
 	IsIdle bool `json:"-"`
 	// IsReadable is set if the topics and groups of both clusters could be listed, and no outage hides a part of them.
@@ -90,6 +90,25 @@ func (f FlowInfo) IsBeingLeft() bool { return f.Purpose.Kind == mm2.BeingLeft.St
 
 // MayLackRecords reports whether the flow's records are all that is judged, and some are not seen to arrive.
 func (f FlowInfo) MayLackRecords() bool { return f.Records != nil && f.Records.State != ArrivalSeen }
+
+// UnjudgedReason says why a flow's group offsets are not judged.
+type UnjudgedReason int
+
+const (
+	OffsetsAreJudged UnjudgedReason = iota
+	UnjudgedByDeclaration
+	UnjudgedBySettings
+	UnjudgedByIgnoreEntry
+)
+
+// String returns the words that follow "offsets are not judged,".
+func (r UnjudgedReason) String() string {
+	return [...]string{
+		UnjudgedByDeclaration: "as declared",
+		UnjudgedBySettings:    "as their sync is off",
+		UnjudgedByIgnoreEntry: "as their findings are ignored",
+	}[r]
+}
 
 // PurposeInfo is an mm2.Purpose in the words of its kind and basis.
 type PurposeInfo struct {
