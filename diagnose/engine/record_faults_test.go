@@ -189,7 +189,7 @@ func TestGapAtTheEndIsNeverAccepted(t *testing.T) {
 	if len(gaps) != 1 || gaps[0].OccurredMs != 0 || !strings.Contains(gaps[0].Fixes[0].Text, "cannot be accepted until a later record has arrived") {
 		t.Errorf("got %+v, want one gap without a date", gaps)
 	}
-	if a := r.Flows[0].Records; a.State != finding.ArrivalUnknown || a.Why != "no record is known to have arrived after the gap in orders-0" {
+	if a := r.Flows[0].Records; a.State != finding.ArrivalUnknown || a.Why.String() != "no record is known to have arrived after the gap in orders-0" {
 		t.Errorf("got %+v", a)
 	}
 }

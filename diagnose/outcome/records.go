@@ -64,26 +64,32 @@ func addPartition(a *finding.RecordArrival, row flow.GroupPartition) {
 	}
 }
 
+var noDoubt finding.ArrivalDoubt
+
 // arrivalIn judges one partition. It asks for more than replication lag does, which also counts a partition as caught up
 // if its records were dropped, and as advancing if the connector has had no time for it.
-func arrivalIn(row flow.GroupPartition) (_ finding.ArrivalState, why string) {
+func arrivalIn(row flow.GroupPartition) (finding.ArrivalState, finding.ArrivalDoubt) {
 	progress := activity.Progress(row)
 	isTargetMissing := row.TargetPartition().Absent()
 	mayBeUndiscovered := isTargetMissing && minAgeMs(row) < row.Flow.TopicDiscoveryDeadlineMs()
 	hasNothingArrived := progress.Records > 0 && (isTargetMissing || row.TargetEnd().ValueOr(-1) == 0)
 	switch {
 	case progress.State == lag.Stalled && !mayBeUndiscovered:
-		return finding.ArrivalStalled, ""
+		return finding.ArrivalStalled, noDoubt
 	case progress.State == lag.Unknown && progress.NextUnknown != nil:
-		return finding.ArrivalUnknown, progress.NextUnknown.String()
+		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtInWords, Subject: progress.NextUnknown.String()}
 	case hasNothingArrived:
-		return finding.ArrivalUnknown, fmt.Sprintf("no record of %s-%d has arrived yet", row.Topic, row.Part)
+		return finding.ArrivalUnknown, doubtAbout(row, finding.DoubtNothingArrived)
 	case progress.State == lag.Unknown, progress.State == lag.Stalled:
-		return finding.ArrivalUnknown, ""
+		return finding.ArrivalUnknown, noDoubt
 	case GapsOf(row).ReachEnd():
-		return finding.ArrivalUnknown, fmt.Sprintf("no record is known to have arrived after the gap in %s-%d", row.Topic, row.Part)
+		return finding.ArrivalUnknown, doubtAbout(row, finding.DoubtNothingAfterGap)
 	}
-	return finding.ArrivalSeen, ""
+	return finding.ArrivalSeen, noDoubt
+}
+
+func doubtAbout(row flow.GroupPartition, reason finding.DoubtReason) finding.ArrivalDoubt {
+	return finding.ArrivalDoubt{Reason: reason, Subject: fmt.Sprintf("%s-%d", row.Topic, row.Part)}
 }
 
 // minAgeMs returns how long the source partition is known to have had records.
@@ -96,22 +102,22 @@ func minAgeMs(row flow.GroupPartition) int64 {
 }
 
 // arrivalState takes the counts of all partitions, with the reason of the first unknown one.
-func arrivalState(f *flow.Flow, a finding.RecordArrival) (_ finding.ArrivalState, why string) {
+func arrivalState(f *flow.Flow, a finding.RecordArrival) (finding.ArrivalState, finding.ArrivalDoubt) {
 	switch {
 	case f.Src.Topics.Unknown():
-		return finding.ArrivalUnknown, "the topics of " + f.Source + " could not be read"
+		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtUnreadTopics, Subject: f.Source}
 	case activity.StatusOf(f).IsReplicationDown():
-		return finding.ArrivalStopped, ""
+		return finding.ArrivalStopped, noDoubt
 	case a.StalledPartitions > 0:
-		return finding.ArrivalStalled, ""
+		return finding.ArrivalStalled, noDoubt
 	case a.Partitions == 0:
-		return finding.ArrivalUnknown, "no replicated topic was found"
+		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtNoTopic}
 	case a.UnknownPartitions > 0:
-		return finding.ArrivalUnknown, cmp.Or(a.Why, "only a later snapshot can show whether replication keeps up")
+		return finding.ArrivalUnknown, cmp.Or(a.Why, finding.ArrivalDoubt{Reason: finding.DoubtOneSnapshot})
 	case activity.MM2DownReason(f) != nil:
-		return finding.ArrivalUnknown, "MirrorMaker 2 may be down"
+		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtMayBeDown}
 	case f.Model.IsFromPaste():
-		return finding.ArrivalUnknown, "pasted output does not show progress"
+		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtPastedOutput}
 	}
-	return finding.ArrivalSeen, ""
+	return finding.ArrivalSeen, noDoubt
 }

@@ -12,7 +12,7 @@ type RecordArrival struct {
 	Target string       `json:"target"`
 	State  ArrivalState `json:"state"`
 	// Why gives the reason for ArrivalUnknown.
-	Why string `json:"why,omitempty"`
+	Why ArrivalDoubt `json:"why,omitzero"`
 
 	// Topics and Partitions count what the flow replicates. They say nothing if the source's topics are unknown.
 	Topics            int `json:"topics,omitempty"`
@@ -125,8 +125,8 @@ func (a RecordArrival) Detail() string {
 	if a.Missing != nil {
 		parts = append(parts, "gaps of "+a.Missing.WithNoun("record"))
 	}
-	if a.Why != "" {
-		parts = append(parts, a.Why)
+	if a.Why.Reason != NoDoubt {
+		parts = append(parts, a.Why.String())
 	}
 	if names := a.describeNotCounted(); len(names) > 0 {
 		parts = append(parts, "not counted: "+strings.Join(names, ", "))
