@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
@@ -148,28 +147,22 @@ func (r *route) readFlows(ctx context.Context) history.FlowsBySource {
 
 // readFlowsWithGroups is like readFlows, but also reads all consumer groups if withGroups is set.
 func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) history.FlowsBySource {
-	return r.readFlowsWith(ctx, func(request *collect.Request) {
-		request.GroupFilter = func(string) bool { return withGroups }
-	})
+	return r.readFlowsWith(ctx, func(string) bool { return withGroups }, nil)
 }
 
 // readFlowsWithCommitTimes is like readFlows, but also reads some groups, with the times of their commits on both clusters.
 func (r *route) readFlowsWithCommitTimes(ctx context.Context, groups []string) history.FlowsBySource {
 	wanted := sorted.Set(groups)
-	return r.readFlowsWith(ctx, func(request *collect.Request) {
-		request.GroupFilter = func(group string) bool {
-			_, isWanted := slices.BinarySearch(wanted, group)
-			return isWanted
-		}
-		request.TimedGroups = func(string) []string { return wanted }
-	})
+	return r.readFlowsWith(ctx, func(group string) bool { return sorted.Contains(wanted, group) }, wanted)
 }
 
-func (r *route) readFlowsWith(ctx context.Context, selectGroups func(*collect.Request)) history.FlowsBySource {
+func (r *route) readFlowsWith(ctx context.Context, isGroupWanted func(string) bool, timedGroups []string) history.FlowsBySource {
 	s := r.Session.Fork()
 	defer s.Close()
-	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
-	selectGroups(&s.Request)
+	s.Request.Flows, s.Request.UnselectedFlows, s.Request.GroupFilter = r.enabledFlows(), nil, isGroupWanted
+	if len(timedGroups) > 0 {
+		s.Request.TimedGroups = func(string) []string { return timedGroups }
+	}
 	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
 		if !r.isConnectedTo(alias) {
 			s.MarkClusterLost(alias)
