@@ -217,7 +217,7 @@ var offsetCodes = []CodeInfo{
 	{
 		Code:     codes.BothFlowsSyncGroup,
 		Slug:     slugs.BothFlowsSyncGroup,
-		Slugs:    []Slug{slugs.TwoWayGroupSync},
+		Slugs:    []Slug{slugs.TwoWayGroupSync, slugs.CommitOfOppositeFlow},
 		Severity: Warning,
 		Stage:    StageCommit,
 		Title:    "Flows in both directions commit offsets for the same group",
@@ -345,7 +345,7 @@ var offsetCodes = []CodeInfo{
 	{
 		Code:     codes.FailbackReinjects,
 		Slug:     slugs.FailbackReinjects,
-		Slugs:    []Slug{slugs.IdentityLoop, slugs.AliasLoop, slugs.UnseenOppositeFlow},
+		Slugs:    []Slug{slugs.IdentityLoop, slugs.AliasLoop, slugs.UnseenOppositeFlow, slugs.ReplicatedBack},
 		Severity: Error,
 		Stage:    StageReplication,
 		Title:    "Records are replicated in a loop",

@@ -54,6 +54,9 @@ type Flow struct {
 	// OppositeSyncs summarises MisplacedSyncsTopic, which is also where a flow in the opposite direction writes its offset syncs.
 	// It is read only if this flow keeps topic names and that flow is not selected.
 	OppositeSyncs Fact[OffsetSyncSummary] `json:"oppositeSyncs,omitzero"`
+	// OppositeCheckpoints has the newest checkpoints of a flow in the opposite direction that the input lacks. They are read only
+	// for the partitions that have offset syncs of both directions.
+	OppositeCheckpoints []Checkpoint `json:"oppositeCheckpoints,omitempty"`
 	// CheckpointSummary summarises the checkpoints topic. It is absent if the topic does not exist on the target.
 	CheckpointSummary Fact[CheckpointSummary] `json:"checkpoints,omitzero"`
 	// Excerpts is set if pasted output has some records of the two topics, but too few for their summaries.
@@ -97,9 +100,12 @@ type Flow struct {
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for
 	// each lagging partition in which ListOffsets found one. It is sorted by topic and partition.
 	FirstUnreplicated []RecordTime `json:"firstUnreplicated,omitempty"`
-	// LateFirstRecords lists the source partitions whose record at offset 0 is newer than their oldest offset sync. It
+	// LateFirstRecords lists the source partitions whose first record is newer than an offset sync at or above its offset. It
 	// is sorted by topic and partition.
 	LateFirstRecords []FirstRecordTimes `json:"lateFirstRecords,omitempty"`
+	// CheckpointsBeforeRewind has, for those of these partitions whose replication has gone back, each group's last checkpoint
+	// from before that.
+	CheckpointsBeforeRewind []Checkpoint `json:"checkpointsBeforeRewind,omitempty"`
 	// Principal holds MirrorMaker 2's Kafka principals, such as "User:mm2", as derived from its configuration.
 	Principal Principals `json:"principal,omitzero"`
 	// Workers has the flow's own worker first. It is empty if the worker's configuration was not given.
@@ -129,6 +135,16 @@ type FirstRecordTimes struct {
 	Partition int32  `json:"partition"`
 	OnSource  int64  `json:"onSource"`
 	OnTarget  int64  `json:"onTarget"`
+	// Offset is that of the source's first record. If it is above 0, FirstAsNew is the offset of the target's first record that
+	// is at least as new, or else its log end offset.
+	Offset     int64 `json:"offset,omitempty"`
+	FirstAsNew int64 `json:"firstAsNew,omitempty"`
+}
+
+// IsFirstAfter reports whether the source's first record is newer than all that was replicated before a rewind, and the rewind
+// has not passed over it. rewind may be nil.
+func (t FirstRecordTimes) IsFirstAfter(rewind *OffsetSyncRewind) bool {
+	return rewind != nil && rewind.Before.Time < t.OnSource && rewind.After.Upstream <= t.Offset
 }
 
 // StrimziResource identifies a Strimzi KafkaMirrorMaker2 resource and the spec.mirrors entry that defines a flow.

@@ -9,6 +9,8 @@ type Worker struct {
 	// HasTasksOfDisabledFlow is set if the worker's flow is disabled, and its config topic was seen to hold source or
 	// checkpoint tasks all the same.
 	HasTasksOfDisabledFlow bool `json:"tasksOfDisabledFlow,omitempty"`
+	// AreTasksOrphaned is set if the stored connectors of those tasks are disabled too, so that no other file can be running them.
+	AreTasksOrphaned bool `json:"tasksOrphaned,omitempty"`
 	// Principal and ProducerPrincipal are set on Kafka Connect, where they may differ from that of the connectors.
 	Principal         string `json:"principal,omitempty"`
 	ProducerPrincipal string `json:"producerPrincipal,omitempty"`

@@ -10,6 +10,8 @@ type RecordedMoves struct {
 	FailedOver []string `json:"failedOver,omitempty"`
 	// Behind lists those of OnTarget whose planned move gave them offsets below what they had consumed. It is sorted.
 	Behind []string `json:"behind,omitempty"`
+	// MayHaveSkipped lists those of OnTarget whose move has not counted 0 skipped records. It is sorted.
+	MayHaveSkipped []string `json:"mayHaveSkipped,omitempty"`
 	// Returned lists the groups whose last move took them to this flow's source. It is sorted.
 	Returned []string `json:"returned,omitempty"`
 	// IsReturnFlow is set if the flow runs against the direction of the first move, and only brings records back.

@@ -14,6 +14,8 @@ type StoredProof struct {
 	// SafeOffset is a target offset that skips no record for SourceOffset, and so for every higher committed offset.
 	SourceOffset int64 `json:"sourceOffset"`
 	SafeOffset   int64 `json:"safeOffset"`
+	// WasCommitted is set if a journal shows that the group had SafeOffset on the target.
+	WasCommitted bool `json:"wasCommitted,omitempty"`
 }
 
 // SavedOffset is the translation that a state file keeps for a group, where MirrorMaker 2 commits no offset: in a

@@ -202,8 +202,8 @@ func sortKey(list string, item any) string {
 		return text(object["name"])
 	case "groups", "groupsFirst":
 		return text(object["id"]) + text(item)
-	case "onTarget", "failedOver", "behind", "returned", "producedOnSource", "producedOnTarget": // the lists of snapshot.RecordedMoves
-		return text(item)
+	case "onTarget", "failedOver", "behind", "mayHaveSkipped", "returned", "producedOnSource", "producedOnTarget":
+		return text(item) // the lists of snapshot.RecordedMoves
 	case "moved", "committing", "undated", "drilled": // and of snapshot.UnconfirmedMove and snapshot.RecordedDrill
 		return text(item)
 	}

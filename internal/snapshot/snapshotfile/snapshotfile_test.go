@@ -78,7 +78,7 @@ func TestReadRejectsInvalidSnapshots(t *testing.T) {
 		{"followed by another", whole + whole, "unexpected data after"},
 		{"followed by text", whole + "x", "unexpected data after"},
 		{"future", `{"schemaVersion": 99, "tool": "mm2doctor 7"}`,
-			"schemaVersion 99; this mm2doctor reads up to 8; use the version that wrote it (mm2doctor 7)"},
+			"schemaVersion 99; this mm2doctor reads up to 9; use the version that wrote it (mm2doctor 7)"},
 		{"zero", `{"tool": "x"}`, "schemaVersion 0"},
 		{"wrong type", `{"schemaVersion": 1, "clusters": 3}`, "capture it again"},
 		{"a list", `[1]`, "capture it again"},
@@ -293,5 +293,20 @@ func TestFormatWithTasksOfDisabledFlow(t *testing.T) {
 	}
 	if workers := s.Flows[0].Workers; s.SchemaVersion != 8 || !workers[1].HasTasksOfDisabledFlow {
 		t.Errorf("format %d: %+v", s.SchemaVersion, workers)
+	}
+}
+
+// The snapshot is of Kafka 3.9.1, ten seconds after the clusters were exchanged in the file and MirrorMaker 2 was started again.
+func TestFormatWithCheckpointsOfOppositeFlow(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/9/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := s.Flows[0]; s.SchemaVersion != 9 || f.OppositeCheckpoints[0].Downstream != 1344 || !f.Workers[1].AreTasksOrphaned {
+		t.Errorf("format %d: %+v, %+v", s.SchemaVersion, f.OppositeCheckpoints, f.Workers)
 	}
 }
