@@ -57,5 +57,7 @@ func (b builder) addOppositeSyncs() {
 	if b.Policy().KeepsNames() {
 		cluster, topic := b.OppositeOffsetSyncs()
 		b.add(cluster, "offset syncs of the opposite direction, which show a loop", literalResources(kindTopic, topic), read)
+		opposite := b.OppositeCheckpoints()
+		b.add(b.Source, "checkpoints of the opposite direction, which show its commits", literalResources(kindTopic, opposite), read)
 	}
 }

@@ -181,6 +181,8 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	background.Wait()
 	for i := range flows {
 		flows[i].FirstUnreplicated, flows[i].LateFirstRecords = firstUnreplicated[i], lateRecords[i]
+		flows[i].CheckpointsBeforeRewind = c.readCheckpointsBeforeRewind(ctx, &flows[i])
+		flows[i].OppositeCheckpoints = c.readOppositeCheckpoints(ctx, &flows[i])
 		c.readMissingTopics(ctx, &flows[i])
 		c.readNewestRecordTimes(ctx, &flows[i])
 	}

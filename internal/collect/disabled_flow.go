@@ -3,6 +3,7 @@ package collect
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -24,5 +25,11 @@ func (c *collector) readTasksOfDisabledFlow(ctx context.Context, f *snapshot.Flo
 	}
 	c.readConfigs(ctx, &opposite)
 	f.Workers = slices.Clone(f.Workers) // they belong to the request, which later snapshots use too
-	f.Workers[at].HasTasksOfDisabledFlow = len(opposite.AssignedPartitions.OrZero()) > 0 || opposite.AssignedGroups.OrZero().Tasks > 0
+	worker := &f.Workers[at]
+	worker.HasTasksOfDisabledFlow = len(opposite.AssignedPartitions.OrZero()) > 0 || opposite.AssignedGroups.OrZero().Tasks > 0
+	worker.AreTasksOrphaned = worker.HasTasksOfDisabledFlow && slices.ContainsFunc(opposite.RunningConfig.OrZero().Source, disablesConnector)
+}
+
+func disablesConnector(setting snapshot.ConfigEntry) bool {
+	return setting.Key == "enabled" && strings.EqualFold(setting.Value, "false")
 }

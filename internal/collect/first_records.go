@@ -10,46 +10,88 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// readLateFirstRecords finds the source partitions whose record at offset 0 is newer than their oldest offset sync, as
+// readLateFirstRecords finds the source partitions whose first record is newer than an offset sync at or above its offset, as
 // it is after the topic was recreated. It uses only ListOffsets, and only for the topics in isLocal. A partition whose
 // request fails is omitted from the result.
-func (c *collector) readLateFirstRecords(
-	ctx context.Context, f *snapshot.Flow, isLocal map[string]bool,
-) (out []snapshot.FirstRecordTimes) {
-	src, dst := c.byAlias[f.Source], c.byAlias[f.Target]
-	policy := f.ReplicationPolicy(mm2.Version{})
-	var onSource, onTarget []wire.ListOffsetsQuery
-	var oldestSyncTimes []int64
-	for _, syncs := range f.Syncs.OrZero().Partitions {
+func (c *collector) readLateFirstRecords(ctx context.Context, f *snapshot.Flow, isLocal map[string]bool) []snapshot.FirstRecordTimes {
+	src := c.byAlias[f.Source]
+	var queries []wire.ListOffsetsQuery
+	var syncTimes []int64
+	partitions := f.Syncs.OrZero().Partitions
+	for i := range partitions {
+		syncs := &partitions[i]
 		p := src.partition(syncs.Topic, syncs.Partition)
-		if p != nil && p.Start.ValueOr(-1) == 0 && p.End.OrZero() > 0 && isLocal[syncs.Topic] {
-			onSource = append(onSource, firstRecordQuery(syncs.Topic, syncs.Partition))
-			oldestSyncTimes = append(oldestSyncTimes, syncs.Oldest.Time)
+		if p == nil || !p.Start.Known() || p.End.OrZero() <= p.Start.OrZero() || !isLocal[syncs.Topic] {
+			continue
+		}
+		if at, exists := oldestSyncTimeFrom(syncs, p.Start.OrZero()); exists {
+			queries, syncTimes = append(queries, firstRecordQuery(syncs.Topic, syncs.Partition)), append(syncTimes, at)
 		}
 	}
-	if len(onSource) == 0 {
+	if len(queries) == 0 {
 		return nil
 	}
 	var late []wire.ListedOffset
-	for i, first := range src.Client.ListOffsets(ctx, onSource) {
-		name := policy.TargetTopicName(f.Source, first.Topic)
-		isLate := first.Err == nil && first.Offset == 0 && first.Timestamp > oldestSyncTimes[i]
-		if isLate && dst.partition(name, first.Partition) != nil {
-			late, onTarget = append(late, first), append(onTarget, firstRecordQuery(name, first.Partition))
+	for i, first := range src.Client.ListOffsets(ctx, queries) {
+		// Compaction or retention may have removed the record at the log start, and a later one may well be newer.
+		isAtLogStart := first.Err == nil && first.Offset == src.partition(first.Topic, first.Partition).Start.OrZero()
+		if isAtLogStart && first.Timestamp > syncTimes[i] {
+			late = append(late, first)
 		}
 	}
-	if len(onTarget) == 0 {
+	return c.findOnTarget(ctx, f, late)
+}
+
+// oldestSyncTimeFrom returns the time of the oldest offset sync whose upstream offset is at least offset.
+func oldestSyncTimeFrom(syncs *snapshot.PartitionSyncs, offset int64) (oldest int64, exists bool) {
+	visit := func(sync snapshot.Sync) {
+		if sync.Upstream >= offset && (!exists || sync.Time < oldest) {
+			oldest, exists = sync.Time, true
+		}
+	}
+	syncs.ForEach(visit)
+	if syncs.LastRewind != nil {
+		visit(syncs.LastRewind.Before)
+	}
+	return oldest, exists
+}
+
+// findOnTarget looks up, for the first record of each source partition, the target's first record and the first that is as new.
+func (c *collector) findOnTarget(ctx context.Context, f *snapshot.Flow, onSource []wire.ListedOffset) (out []snapshot.FirstRecordTimes) {
+	dst, policy := c.byAlias[f.Target], f.ReplicationPolicy(mm2.Version{})
+	onSource = slices.DeleteFunc(onSource, func(first wire.ListedOffset) bool {
+		return dst.partition(policy.TargetTopicName(f.Source, first.Topic), first.Partition) == nil
+	})
+	if len(onSource) == 0 {
 		return nil
 	}
-	for i, first := range dst.Client.ListOffsets(ctx, onTarget) {
-		if first.Err == nil && first.Timestamp > 0 {
-			out = append(out, snapshot.FirstRecordTimes{
-				Topic:     late[i].Topic,
-				Partition: late[i].Partition,
-				OnSource:  late[i].Timestamp,
-				OnTarget:  first.Timestamp,
-			})
+	var ofFirst, ofFirstAsNew []wire.ListOffsetsQuery // a request may name a partition only once
+	for _, first := range onSource {
+		query := firstRecordQuery(policy.TargetTopicName(f.Source, first.Topic), first.Partition)
+		ofFirst = append(ofFirst, query)
+		query.Timestamp = first.Timestamp
+		ofFirstAsNew = append(ofFirstAsNew, query)
+	}
+	var asNew []wire.ListedOffset
+	if slices.ContainsFunc(onSource, func(first wire.ListedOffset) bool { return first.Offset > 0 }) {
+		asNew = dst.Client.ListOffsets(ctx, ofFirstAsNew)
+	}
+	for i, first := range dst.Client.ListOffsets(ctx, ofFirst) {
+		source := onSource[i]
+		if first.Err != nil || first.Timestamp <= 0 || source.Offset > 0 && asNew[i].Err != nil {
+			continue
 		}
+		times := snapshot.FirstRecordTimes{
+			Topic: source.Topic, Partition: source.Partition, OnSource: source.Timestamp, OnTarget: first.Timestamp, Offset: source.Offset,
+		}
+		switch {
+		case source.Offset == 0:
+		case asNew[i].Offset < 0:
+			times.FirstAsNew = dst.partition(first.Topic, first.Partition).End.OrZero()
+		default:
+			times.FirstAsNew = asNew[i].Offset
+		}
+		out = append(out, times)
 	}
 	return out
 }

@@ -171,6 +171,13 @@ func (f *Flow) InternalTopicNames() mm2.InternalTopics {
 
 // OppositeOffsetSyncs returns where a flow with the same settings, but in the opposite direction, writes its offset syncs.
 func (f *Flow) OppositeOffsetSyncs() (cluster, topic string) {
-	back := mm2.InternalTopicsOf(f.Policy(), f.Target, f.Source, f.OffsetSyncsLocation(), f.version)
+	back := f.oppositeInternalTopics()
 	return back.OffsetSyncsCluster, back.OffsetSyncs
+}
+
+// OppositeCheckpoints returns the topic on the source to which such a flow writes its checkpoints.
+func (f *Flow) OppositeCheckpoints() string { return f.oppositeInternalTopics().Checkpoints }
+
+func (f *Flow) oppositeInternalTopics() mm2.InternalTopics {
+	return mm2.InternalTopicsOf(f.Policy(), f.Target, f.Source, f.OffsetSyncsLocation(), f.version)
 }
