@@ -145,6 +145,10 @@ func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions 
 	if a == proof.AssumeDeletedOriginsConsumed && (hasUncomparedOrigins || len(s.unreadPartsOf(g)) > 0) {
 		a |= proof.AssumeOnlyReplicas
 	}
+	// Deleted origins cannot explain more offsets than the source ever had, and nothing else was read that could.
+	if a == proof.AssumeDeletedOriginsConsumed && g.isHead && s.Target.Reader == nil && s.hasUnexplainedSurplus(g) {
+		a |= proof.AssumeSurplusIsRepeat
+	}
 	if a != proof.AssumeReplicatedOnce && g.hasOtherKindOfWriter {
 		a |= proof.AssumeEarlierReplicator
 	}
