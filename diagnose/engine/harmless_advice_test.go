@@ -59,7 +59,7 @@ func TestStoredTasksOfDisabledFlowAreAWarning(t *testing.T) {
 	for _, hasTasks := range []bool{false, true} {
 		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-608/near.json")
 		f := &s.Flows[0]
-		f.Workers = []snapshot.Worker{{Cluster: f.Target}, {Cluster: f.Source, IsOpposite: true, HasTasksOfDisabledFlow: hasTasks}}
+		f.Workers = []snapshot.Worker{{Cluster: f.Target}, {Cluster: f.Source, IsOpposite: true, HasTasksOfDisabledFlow: hasTasks, AreTasksOrphaned: hasTasks}}
 		r, _ := Run(s, Options{})
 		found := flows.FindingOf(r, "MM2D-608")
 		if isFound := found != nil; isFound != hasTasks {
@@ -107,7 +107,7 @@ func TestConnectorThatLoopsIsNamed(t *testing.T) {
 func TestStoredTasksOfDisabledFlowRaiseNoMistakeInTheFile(t *testing.T) {
 	s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-608/near.json")
 	f := &s.Flows[0]
-	f.Workers = []snapshot.Worker{{Cluster: f.Target}, {Cluster: f.Source, IsOpposite: true, HasTasksOfDisabledFlow: true}}
+	f.Workers = []snapshot.Worker{{Cluster: f.Target}, {Cluster: f.Source, IsOpposite: true, HasTasksOfDisabledFlow: true, AreTasksOrphaned: true}}
 	s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{
 		{Code: int(codes.UnknownKey), Slug: slugs.MisspeltKey, Severity: "error", Flow: f.Name(), Key: "refresh.topic.interval.seconds", Cause: "no such key"},
 	})

@@ -39,3 +39,48 @@ func TestSourceRecreatedWithoutATraceInTheOffsetSyncs(t *testing.T) {
 		}
 	}
 }
+
+// The snapshot is of Kafka 3.9.1. The old topic had 1,000 records, the new one has offsets 100 to 1499, and the group is at 700.
+func TestRecreatedSourceIsFoundAfterRetention(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*snapshot.Snapshot)
+		want   string
+	}{
+		"as recorded":                    {func(*snapshot.Snapshot) {}, "broken 300 to 800"},
+		"the replica is dated ahead too": {func(s *snapshot.Snapshot) { s.Flows[0].LateFirstRecords[0].FirstAsNew = 100 }, "healthy"},
+		"the target has deleted the replica": {func(s *snapshot.Snapshot) {
+			topicOf(s, clusterB, "a.orders").Partitions[0].Start = snapshot.KnownFact[int64](200)
+		}, "degraded"},
+	} {
+		s := readAlone(t, "fixtures/recorded/snapshots/skips/recreated-source-aged.json.gz")
+		c.change(s)
+		r, _ := Run(s, Options{})
+		got := string(r.Summary.Verdict)
+		if missing := r.Groups[0].Missing; missing.Min > 0 {
+			got += " " + missing.String()
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q: %s", name, got, c.want, r.Summary.Text)
+		}
+	}
+}
+
+// The snapshot is of Kafka 3.9.1. The group had consumed 600 of 1,000 records when their topic was recreated.
+func TestBacklogOfARecreatedSourceMayBeSkipped(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*snapshot.Flow)
+		want   string
+	}{
+		"as recorded":              {func(*snapshot.Flow) {}, "MM2D-404 up to 400"},
+		"the group had caught up":  {func(f *snapshot.Flow) { f.CheckpointsBeforeRewind[0].Upstream = 1000 }, " 0"},
+		"the group is new":         {func(f *snapshot.Flow) { f.CheckpointsBeforeRewind[0].Group = "other" }, " 0"},
+		"the topic was read again": {func(f *snapshot.Flow) { f.LateFirstRecords = nil }, " 0"},
+	} {
+		s := readAlone(t, "fixtures/recorded/snapshots/skips/recreated-source-running.json.gz")
+		c.change(&s.Flows[0])
+		r, _ := Run(s, Options{})
+		if got := alarmsOf(r) + " " + r.Groups[0].Skipped.String(); got != c.want {
+			t.Errorf("%s: got %q, want %q: %s", name, got, c.want, r.Summary.Text)
+		}
+	}
+}

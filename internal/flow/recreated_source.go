@@ -2,9 +2,13 @@ package flow
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // MirrorMaker 2 stores its progress by topic name. If a source topic is recreated while it is stopped, and grows past
@@ -24,20 +28,50 @@ func (f *Flow) MayHaveRecreatedSources() bool {
 	return f != nil && len(f.LateFirstRecords) > 0
 }
 
-// findLateStart returns nil unless the source's first record is newer than both its supposed replica and the oldest
-// offset sync. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
-func findLateStart(row GroupPartition) *LateStart {
-	f := row.Flow
-	first := FindPartition(f.LateFirstRecords, row.Topic, row.Part,
+// firstRecordOfNewTopic returns nil unless the source's first record is newer than both an offset sync at or above its offset, and
+// its supposed replica. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
+func (row GroupPartition) firstRecordOfNewTopic() *snapshot.FirstRecordTimes {
+	first := FindPartition(row.Flow.LateFirstRecords, row.Topic, row.Part,
 		func(t *snapshot.FirstRecordTimes) (string, int32) { return t.Topic, t.Partition })
-	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() {
+	syncs := row.SyncSummary().OrZero()
+	targetStart, isStartKnown := row.TargetPartition().OrZero().Start.Value()
+	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() || syncs == nil || !isStartKnown {
+		return nil
+	}
+	if first.Offset == 0 {
+		mayBeginWithOtherProducer := syncs.Oldest.Downstream > max(syncs.Oldest.Upstream, targetStart)
+		if mayBeginWithOtherProducer {
+			return nil
+		}
+		return first
+	}
+	// The replica would lie at or below that of any later record. It need not exist if replication has begun above its original.
+	precedesReplica := func(sync syncstore.Sync) bool {
+		return sync.Upstream >= first.Offset && sync.Time < first.OnSource && sync.Downstream < first.FirstAsNew
+	}
+	if !slices.ContainsFunc(AllStoredSyncs(syncs), precedesReplica) {
+		return nil
+	}
+	return first
+}
+
+// mayBeDatedAhead reports whether a first record with a timestamp in the future would leave the same signs, because the target
+// may not have its replica.
+func (row GroupPartition) mayBeDatedAhead(first *snapshot.FirstRecordTimes) bool {
+	syncs, targetStart := row.SyncSummary().OrZero(), row.TargetPartition().OrZero().Start.OrZero()
+	if first.Offset == 0 {
+		return targetStart > 0
+	}
+	isBelowFirst := func(sync syncstore.Sync) bool { return sync.Upstream <= first.Offset && sync.Downstream >= targetStart }
+	return !slices.ContainsFunc(AllStoredSyncs(syncs), isBelowFirst) || row.IsTargetCompacted() == tristate.Yes
+}
+
+func findLateStart(row GroupPartition) *LateStart {
+	f, first := row.Flow, row.firstRecordOfNewTopic()
+	if first == nil {
 		return nil
 	}
 	syncs := row.SyncSummary().OrZero()
-	targetStart, isStartKnown := row.TargetPartition().OrZero().Start.Value()
-	if syncs == nil || !isStartKnown || syncs.Oldest.Downstream > max(syncs.Oldest.Upstream, targetStart) {
-		return nil // the target's first record may be from another producer
-	}
 	r := &LateStart{FirstRecordTimes: *first, MaxStart: row.SourcePartition().OrZero().End.OrZero()}
 	for _, sync := range SyncsSinceLastRewind(syncs) {
 		if sync.Time < first.OnSource {
@@ -47,13 +81,13 @@ func findLateStart(row GroupPartition) *LateStart {
 		}
 	}
 	if rewind := syncs.LastRewind; rewind != nil && rewind.After.Time >= first.OnSource {
-		if rewind.After.Upstream == 0 || syncs.Rewinds > 1 {
+		if rewind.After.Upstream <= first.Offset || syncs.Rewinds > 1 {
 			return nil // the new topic was replicated from its start, or may have been
 		}
 		r.MaxStart = min(r.MaxStart, rewind.After.Upstream)
 	}
-	if targetStart > 0 {
-		r.MinStart = 0 // a first record with a timestamp in the future looks the same
+	if row.mayBeDatedAhead(first) {
+		r.MinStart = 0
 	}
 	r.MinStart = min(r.MinStart, r.MaxStart)
 	return r
@@ -66,27 +100,50 @@ func (row GroupPartition) keepsTimestamps() bool {
 	return timestampType == "CreateTime" && !f.HasTransforms()
 }
 
-// MayMissRecordsAfterRecreation reports whether the group may stand below the offset at which the replication of a
-// recreated source topic began.
-func (row GroupPartition) MayMissRecordsAfterRecreation() bool {
-	if !row.Flow.MayHaveRecreatedSources() {
-		return false
-	}
-	start, from := row.Recreation().LateStart, row.SourceOffset().ValueOr(-1)
-	return start != nil && 0 <= from && from < start.MaxStart
-}
-
 // MissingAfterRecreation counts the records of a recreated source topic that the group has yet to consume, and that
 // were never replicated. If there is only a reason and no count, the target may lack some.
 func (row GroupPartition) MissingAfterRecreation() (missing *finding.CountRange, why string) {
-	if !row.MayMissRecordsAfterRecreation() {
+	if !row.Flow.MayHaveRecreatedSources() {
 		return nil, ""
 	}
-	r, from := row.Recreation().LateStart, row.SourceOffset().OrZero()
+	r, commit := row.Recreation().LateStart, row.SourceOffset().ValueOr(-1)
+	if r == nil || commit < 0 || max(commit, r.Offset) >= r.MaxStart {
+		return nil, ""
+	}
+	from := max(commit, r.Offset)
 	if from >= r.MinStart {
 		return nil, fmt.Sprintf("%s seems to have been recreated on %s, so %s may lack records that the group has yet "+
 			"to consume", row.Topic, row.Flow.Source, row.Flow.Target)
 	}
 	why = fmt.Sprintf("%s was recreated on %s, and its first records were not replicated", row.Topic, row.Flow.Source)
 	return finding.CountBetween(r.MinStart-from, r.MaxStart-from), why
+}
+
+// BacklogOfOldSource describes what a group had yet to consume of a source topic that was recreated under a running MirrorMaker 2.
+// The target still has those records, but MirrorMaker 2 translates the group's offsets in the new topic to offsets above them.
+type BacklogOfOldSource struct {
+	Target proof.Range
+	Most   int64 // how many records of that range the group may not have consumed
+}
+
+var checkpointsBeforeRewindCache Cache[checkpointIndex]
+
+// BacklogOfOldSource returns the zero value unless the group's last checkpoint in the old topic lies below the last offset sync.
+func (row GroupPartition) BacklogOfOldSource() BacklogOfOldSource {
+	if len(row.Flow.CheckpointsBeforeRewind) == 0 || row.Part < 0 {
+		return BacklogOfOldSource{}
+	}
+	index := checkpointsBeforeRewindCache.PerFlow(row.Flow, func(f *Flow) checkpointIndex { return newCheckpointIndex(f.CheckpointsBeforeRewind) })
+	last, first := index[checkpointKey{row.Group, row.TargetTopicName, row.Part}], row.firstRecordOfNewTopic()
+	if last == nil || first == nil {
+		return BacklogOfOldSource{}
+	}
+	rewind := row.SyncSummary().OrZero().LastRewind
+	if !first.IsFirstAfter(rewind) || !IsSourceReread(rewind) || last.Upstream > rewind.Before.Upstream {
+		return BacklogOfOldSource{}
+	}
+	return BacklogOfOldSource{
+		Target: proof.Range{Start: last.Downstream, End: rewind.After.Downstream},
+		Most:   rewind.Before.Upstream - last.Upstream + rewind.After.Downstream - rewind.Before.Downstream,
+	}
 }

@@ -35,7 +35,7 @@ func (row GroupPartition) findPass(sourceOffset int64) ReplicationPass {
 	var p ReplicationPass
 	switch r := ps.LastRewind; {
 	case ps.Rewinds == 0:
-		p.Syncs = StoredSyncs(ps, math.MinInt64, math.MaxInt64)
+		p.Syncs = AllStoredSyncs(ps)
 	case !IsSourceReread(r):
 		p.Syncs = SyncsSinceLastRewind(ps)
 	case sourceOffset >= r.After.Upstream:
@@ -73,9 +73,14 @@ var onlyPassCache Cache[ReplicationPass]
 
 func SyncsSinceLastRewind(ps *snapshot.PartitionSyncs) []syncstore.Sync {
 	if ps.LastRewind == nil {
-		return StoredSyncs(ps, math.MinInt64, math.MaxInt64)
+		return AllStoredSyncs(ps)
 	}
 	return StoredSyncs(ps, ps.LastRewind.After.Offset, math.MaxInt64)
+}
+
+// AllStoredSyncs returns the offset syncs that ps stores individually, in the order in which they were written.
+func AllStoredSyncs(ps *snapshot.PartitionSyncs) []syncstore.Sync {
+	return StoredSyncs(ps, math.MinInt64, math.MaxInt64)
 }
 
 // StoredSyncs returns the offset syncs that ps stores individually. It includes only those whose own offset in the

@@ -99,6 +99,7 @@ func (d *Draft) reportRisks(answers []TranslationResult) {
 	d.reportShortTargets()
 	d.reportMisplacedRecords(answers)
 	d.reportEarlierRecords(answers)
+	d.reportUncomparedEarlierRecords()
 	d.reportRecreatedSources()
 	d.reportRecreatedTargets()
 	d.reportObstacles()

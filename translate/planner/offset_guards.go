@@ -54,6 +54,9 @@ func (x *rowDraft) whyTargetLogIsUnknown(t *TranslationResult) *snapshot.Unknown
 // acceptOffset runs the final checks on a row that was filled from the chosen offset c, and returns the first problem.
 // If there is none, it marks the row as to be committed or as already correct.
 func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
+	if problem := d.checkSourceCommit(x); problem != nil {
+		return problem
+	}
 	if problem := d.checkOffset(x, c); problem != nil {
 		return problem
 	}

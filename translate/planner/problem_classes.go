@@ -92,15 +92,21 @@ func (wouldSkip) class() class           { return class{code: codes.PlanWouldSki
 func (wouldRewind) class() class         { return class{code: codes.PlanWouldRewind} }
 func (wouldRedeliver) class() class      { return class{code: codes.PlanWouldRewind} }
 func (wouldCarryDrillHome) class() class { return class{code: codes.PlanWouldSkip} }
-func (wouldAdvanceHome) class() class    { return class{code: codes.PlanWouldSkip} }
+func (commitOfOppositeFlow) class() class {
+	return class{codes.PlanWouldSkip, slugs.SourceCommitInDoubt}
+}
+func (wouldAdvanceHome) class() class { return class{code: codes.PlanWouldSkip} }
 
 // Accepted offsets
 
-func (replicationLoop) class() class        { return class{code: codes.FailbackReinjects} }
-func (absentRecords) class() class          { return class{codes.Untranslatable, slugs.RecordsMissing} }
-func (shortTargets) class() class           { return class{codes.Untranslatable, slugs.ReplicationBehind} }
-func (misplacedRecords) class() class       { return class{codes.Untranslatable, slugs.RecordsMoved} }
-func (earlierRecords) class() class         { return class{codes.PlanWouldSkip, slugs.ForeignRecords} }
+func (replicationLoop) class() class  { return class{code: codes.FailbackReinjects} }
+func (absentRecords) class() class    { return class{codes.Untranslatable, slugs.RecordsMissing} }
+func (shortTargets) class() class     { return class{codes.Untranslatable, slugs.ReplicationBehind} }
+func (misplacedRecords) class() class { return class{codes.Untranslatable, slugs.RecordsMoved} }
+func (earlierRecords) class() class   { return class{codes.PlanWouldSkip, slugs.ForeignRecords} }
+func (uncomparedEarlierRecords) class() class {
+	return class{codes.PlanWouldSkip, slugs.SuspectRecords}
+}
 func (recreatedSources) class() class       { return class{codes.Untranslatable, slugs.RecordsMissing} }
 func (recreatedTargets) class() class       { return class{codes.PlanWouldSkip, slugs.SuspectRecords} }
 func (loweredOffsets) class() class         { return class{codes.PlanWouldSkip, slugs.StartsEarlier} }

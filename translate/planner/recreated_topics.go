@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -41,29 +42,42 @@ func (d *Draft) reportRecreatedTargets() {
 
 // recreatedSources is the warning that MirrorMaker 2 has passed over unconsumed records in a recreated source topic. No
 // offset on the target leads to them.
-type recreatedSources struct{ topics []string }
+type recreatedSources struct {
+	topics []string
+	most   *finding.CountRange // the records that the worst row is certain to miss; nil if no row is
+}
 
 // reportRecreatedSources warns of recreated source topics whose unconsumed records may be missing on the target.
 func (d *Draft) reportRecreatedSources() {
-	var topics []string
+	var found recreatedSources
 	for x := range d.rows {
-		if d.mayLackRecordsOfRecreatedSource(x) {
-			x.doubtSkipped("the source topic seems to have been recreated")
-			topics = append(topics, x.row.Topic)
+		missing, why := d.missingOfRecreatedSource(x)
+		if why == "" {
+			continue
+		}
+		x.doubtSkipped("the source topic seems to have been recreated")
+		found.topics = append(found.topics, x.row.Topic)
+		if missing != nil && (found.most == nil || missing.Min > found.most.Min) {
+			found.most = missing
 		}
 	}
-	if len(topics) > 0 {
-		d.warn(recreatedSources{topics})
+	if len(found.topics) > 0 {
+		d.warn(found)
 	}
 }
 
-// mayLackRecordsOfRecreatedSource reports whether x's group may miss records because the source topic was recreated.
+// missingOfRecreatedSource returns no reason unless x's group may miss records because the source topic was recreated.
 // MirrorMaker 2 then continues at the offset that it had reached in the old topic, and skips the new records below it.
-func (d *Draft) mayLackRecordsOfRecreatedSource(x *rowDraft) bool {
+func (d *Draft) missingOfRecreatedSource(x *rowDraft) (missing *finding.CountRange, why string) {
 	if d.sel.Reverse || !d.flow.MayHaveRecreatedSources() {
-		return false
+		return nil, ""
 	}
-	return d.flow.ResolveGroupPartition(x.groupID(), x.row.Topic, x.row.Partition).MayMissRecordsAfterRecreation()
+	return d.flow.ResolveGroupPartition(x.groupID(), x.row.Topic, x.row.Partition).MissingAfterRecreation()
+}
+
+func (d *Draft) mayLackRecordsOfRecreatedSource(x *rowDraft) bool {
+	_, why := d.missingOfRecreatedSource(x)
+	return why != ""
 }
 
 // isRecreatedSince reports whether the target topic was recreated after the given time (ms), judging by its saved

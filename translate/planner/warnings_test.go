@@ -63,7 +63,7 @@ func TestWarningsOfAcceptedOffsets(t *testing.T) {
 		{
 			name:    "recreated source topic",
 			changes: changes{recreatedSource, keepsTimestamps},
-			says:    "seems to have been recreated on a",
+			says:    "100 of them in one partition",
 		},
 		{name: "recreated target topic", lookup: answering(refuted), says: "as after a topic was recreated"},
 		{name: "truncated source", lookup: answering(truncated), says: "was truncated below the committed offset"},

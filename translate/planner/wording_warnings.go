@@ -97,11 +97,16 @@ func adviseLowerOffsets() advice {
 }
 
 func (r recreatedSources) describe(d *Draft) message {
+	reason := fmt.Sprintf("%s may lack unconsumed records of %s, and have old ones in their place: the topic "+
+		"seems to have been recreated on %s", d.to.Alias, abbreviatedList(r.topics), d.from.Alias)
+	if r.most != nil {
+		reason = fmt.Sprintf("%s lacks unconsumed records of %s, %s of them in one partition, and has old ones in their place: the topic "+
+			"was recreated on %s", d.to.Alias, abbreviatedList(r.topics), r.most, d.from.Alias)
+	}
 	return message{
 		topics: r.topics,
-		reason: fmt.Sprintf("%s may lack unconsumed records of %s, and have old ones in their place: the topic "+
-			"seems to have been recreated on %s", d.to.Alias, abbreviatedList(r.topics), d.from.Alias),
-		fix: advise("run mm2doctor diagnose, which counts these records and shows how to replicate them"),
+		reason: reason,
+		fix:    advise("run mm2doctor diagnose, which counts these records and shows how to replicate them"),
 	}
 }
 

@@ -12,14 +12,6 @@ import (
 // Connect and Strimzi define each direction by itself, so the opposite flow is often not in the input. Its traces on
 // the clusters still give it away.
 
-// OppositeSyncs returns the offset syncs of the flow in the opposite direction, whether or not that is in the input.
-func OppositeSyncs(f *flow.Flow) snapshot.Fact[snapshot.OffsetSyncSummary] {
-	if reverse := f.ReverseFlow(); reverse != nil && reverse.Syncs.Known() {
-		return reverse.Syncs
-	}
-	return f.OppositeSyncs
-}
-
 // ReturnWorkers returns the group of the workers of the resource that a failback creates, or "" if it has no members.
 func ReturnWorkers(f *flow.Flow) string {
 	if f.Resource == nil || !f.Src.GroupHasMembers(mm2.ReturnName(f.Resource.Name)) {
@@ -54,7 +46,7 @@ func IsReplicatedBack(f *flow.Flow, topic string) tristate.Value {
 		return tristate.No
 	case reverse != nil && reverse.SourceTopicFilterDecision(topic).Known:
 		return tristate.Of(reverse.SourceTopicFilterDecision(topic).Passes)
-	case OppositeSyncs(f).Known():
+	case f.OppositeSyncSummary().Known():
 		return tristate.Of(syncedBackCache.PerFlow(f, topicsLastSyncedBack)[topic])
 	case hasSyncsOfOtherFlow(f):
 		return tristate.Unknown
@@ -71,10 +63,36 @@ var syncedBackCache flow.Cache[map[string]bool]
 
 func topicsLastSyncedBack(f *flow.Flow) map[string]bool {
 	topics := map[string]bool{}
-	for _, back := range OppositeSyncs(f).OrZero().Partitions {
+	for _, back := range f.OppositeSyncSummary().OrZero().Partitions {
 		if own := f.PartitionSyncSummary(back.Topic, back.Partition); own == nil || own.Newest.Time <= back.Newest.Time {
 			topics[back.Topic] = true
 		}
 	}
 	return topics
+}
+
+// DisabledTasks says what becomes of the stored tasks of an opposite flow that mm2.properties disables. Its worker starts for the
+// heartbeats, and runs those tasks until the leader has submitted the file and withdrawn them, which may fail.
+type DisabledTasks int
+
+const (
+	NoDisabledTasks DisabledTasks = iota
+	DisabledTasksWillRun
+	DisabledTasksRun
+)
+
+// TasksOfDisabledFlow takes the enabled flow.
+func TasksOfDisabledFlow(f *flow.Flow) DisabledTasks {
+	at := slices.IndexFunc(f.Workers, func(w snapshot.Worker) bool { return w.HasTasksOfDisabledFlow })
+	if at < 0 {
+		return NoDisabledTasks
+	}
+	runsThisFile := StatusOf(f).Process == LivenessRunning && f.RunningConfig.Known() && !IsStoredAsDisabled(f)
+	switch {
+	case !runsThisFile:
+		return DisabledTasksWillRun
+	case f.Workers[at].AreTasksOrphaned:
+		return DisabledTasksRun
+	}
+	return NoDisabledTasks // another process has enabled the flow: an active/active pair may have one file for each direction
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -15,9 +14,9 @@ func topicsSyncedBothWays(f *flow.Flow) (topics []string) {
 	for _, d := range directions(f) { // what a flow did with earlier settings says nothing about the present
 		sinceMs = max(sinceMs, f.Model.WriteTime(d.RunningConfig.OrZero().Time))
 	}
-	for _, back := range activity.OppositeSyncs(f).OrZero().Partitions {
+	for _, back := range f.OppositeSyncSummary().OrZero().Partitions {
 		own := f.PartitionSyncSummary(back.Topic, back.Partition)
-		if own == nil || !canLoop(f, back.Topic) || isExcludedNow(f, back.Topic) || !leadsToSourceTopic(f, &back) {
+		if own == nil || !canLoop(f, back.Topic) || isExcludedNow(f, back.Topic) || !f.MayLeadToSourceTopic(&back) {
 			continue
 		}
 		if alternate(syncTimes(f, own, sinceMs), syncTimes(f, &back, sinceMs)) {
@@ -32,15 +31,6 @@ func isExcludedNow(f *flow.Flow, topic string) bool {
 	return slices.ContainsFunc(directions(f), func(d *flow.Flow) bool {
 		return d.RunningConfig.Known() && d.SourceTopicFilterDecision(topic).IsExcluded()
 	})
-}
-
-// leadsToSourceTopic reports whether offset syncs can be those of records written to the flow's own source topic. They
-// name only the topic that was read. The opposite flow may add a prefix, and a second flow in the same direction writes
-// to the same offset-syncs topic if it has the other offset-syncs.topic.location.
-func leadsToSourceTopic(f *flow.Flow, back *snapshot.PartitionSyncs) bool {
-	hasPrefixedReplica := f.Src.Topic(f.Target+f.Policy.Separator+back.Topic) != nil
-	end, isKnown := f.Src.Partition(back.Topic, back.Partition).OrZero().End.Value()
-	return !hasPrefixedReplica && (!isKnown || back.Newest.Downstream < end)
 }
 
 // syncTimes returns the times, after sinceMs, of the offset syncs that a partition's summary holds.

@@ -31,10 +31,17 @@ type Obstacle struct {
 type ObstacleKind int
 
 const (
-	UnfinishedPass    ObstacleKind = iota // replication rewound, and has not yet caught up with the earlier pass
-	AbandonedPass                         // replication rewound, and then jumped forward over source offsets
-	TargetOnlyRecords                     // compared records or a state file show that another producer wrote to the target
+	UnfinishedPass     ObstacleKind = iota // replication rewound, and has not yet caught up with the earlier pass
+	AbandonedPass                          // replication rewound, and then jumped forward over source offsets
+	TargetOnlyRecords                      // compared records or a state file show that another producer wrote to the target
+	LeftByOppositeFlow                     // the direction of replication was reversed, and the earlier flow may not have finished
+	RecordsOfOldSource                     // the source topic was recreated before the group had consumed it
 )
+
+// IsAboutEarlierRecords reports whether the obstacle is one of EarlierRecordsBelow.
+func (o *Obstacle) IsAboutEarlierRecords() bool {
+	return o != nil && (o.Kind == LeftByOppositeFlow || o.Kind == RecordsOfOldSource)
+}
 
 // DescribeObstacle returns a sentence that says which unconsumed records lie below the obstacle's offset, and why.
 func DescribeObstacle(row flow.GroupPartition, o *Obstacle) string {
@@ -43,6 +50,9 @@ func DescribeObstacle(row flow.GroupPartition, o *Obstacle) string {
 	verb, unfinished, jumped := "is", "has not caught up", "later jumped"
 	if o.IsPending {
 		subject += ", which MirrorMaker 2 is about to commit,"
+	}
+	if o.IsAboutEarlierRecords() {
+		return describeEarlierRecords(row, o, subject)
 	}
 	if o.Skipped.Min == 0 {
 		verb, unfinished, jumped = "may be", "may not have caught up", "may have jumped"

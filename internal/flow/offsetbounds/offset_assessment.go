@@ -1,6 +1,8 @@
 package offsetbounds
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
@@ -57,6 +59,9 @@ func assessOffset(row flow.GroupPartition, b *Bounds, offset int64) OffsetAssess
 	stored := storedObstacle(row, b, offset)
 	if stored != nil && (out.Obstacle == nil || out.Obstacle.Skipped.Min < stored.Skipped.Min) {
 		out.Safe, out.Obstacle = min(out.Safe, stored.Safe), stored
+	}
+	if earlier := EarlierRecordsBelow(row, offset); earlier != nil && out.Obstacle == nil {
+		out.Safe, out.Obstacle = min(out.Safe, earlier.Safe), earlier
 	}
 	return out
 }
@@ -135,8 +140,23 @@ var storedProofsCache flow.Cache[map[rowID][]snapshot.StoredProof]
 
 // storedSafeOffset returns the highest target offset that a stored proof allows for the committed source offset.
 func storedSafeOffset(row flow.GroupPartition, sourceOffset int64) (offset int64, ok bool) {
+	for _, p := range storedProofsOf(row) {
+		if p.SourceOffset <= sourceOffset {
+			offset, ok = max(offset, p.SafeOffset), true
+		}
+	}
+	return offset, ok
+}
+
+// HasStartedSafely reports whether a journal shows that the group had an offset on the target that skips nothing.
+func HasStartedSafely(row flow.GroupPartition) bool {
+	sourceOffset := row.SourceOffset().ValueOr(-1)
+	return slices.ContainsFunc(storedProofsOf(row), func(p snapshot.StoredProof) bool { return p.WasCommitted && p.SourceOffset <= sourceOffset })
+}
+
+func storedProofsOf(row flow.GroupPartition) []snapshot.StoredProof {
 	if len(row.Flow.StoredProofs) == 0 {
-		return 0, false
+		return nil
 	}
 	proofs := storedProofsCache.PerFlow(row.Flow, func(f *flow.Flow) map[rowID][]snapshot.StoredProof {
 		out := map[rowID][]snapshot.StoredProof{}
@@ -146,12 +166,7 @@ func storedSafeOffset(row flow.GroupPartition, sourceOffset int64) (offset int64
 		}
 		return out
 	})
-	for _, p := range proofs[rowID{row.Group, row.Topic, row.Part}] {
-		if p.SourceOffset <= sourceOffset {
-			offset, ok = max(offset, p.SafeOffset), true
-		}
-	}
-	return offset, ok
+	return proofs[rowID{row.Group, row.Topic, row.Part}]
 }
 
 // IsTargetOffsetProved reports whether a plan, journal or state file shows that the group's offset on the target skips nothing.

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -25,6 +26,9 @@ type loopCut struct {
 // their new records on one cluster without any error. So where nobody can tell, the leading fix changes nothing.
 func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
+	if activity.TasksOfDisabledFlow(f) == activity.DisabledTasksRun { // the operator has chosen the direction already
+		return repair.SwitchOffDisabledFlowFixes(f)
+	}
 	toTarget := loopCut{id: mm2.FlowID{Source: f.Source, Target: f.Target}, flow: f}
 	toSource := loopCut{id: toTarget.id.Reversed(), flow: f.ReverseFlow()}
 	var undecided []string

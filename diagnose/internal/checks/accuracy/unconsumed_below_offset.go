@@ -19,6 +19,9 @@ import (
 // nearest offset sync.
 func findUnconsumedBelowOffset(row flow.GroupPartition) check.Problem {
 	failover := outcome.Predict(row)
+	if failover.Obstacle.IsAboutEarlierRecords() {
+		return earlierRecordsBelowOffset{row, failover.Obstacle}
+	}
 	if failover.Outcome != finding.OutcomeSkipsRecords || failover.Obstacle == nil || failover.Obstacle.Skipped.Min == 0 {
 		return nil
 	}
@@ -34,9 +37,11 @@ type unconsumedBelowOffset struct {
 // different kinds are not merged, because their fixes differ. A "pass" is a repeated replication of the same source
 // records.
 var obstacleKinds = map[offsetbounds.ObstacleKind]string{
-	offsetbounds.UnfinishedPass:    "unfinished pass",
-	offsetbounds.AbandonedPass:     "abandoned pass",
-	offsetbounds.TargetOnlyRecords: "target-only records",
+	offsetbounds.UnfinishedPass:     "unfinished pass",
+	offsetbounds.AbandonedPass:      "abandoned pass",
+	offsetbounds.TargetOnlyRecords:  "target-only records",
+	offsetbounds.LeftByOppositeFlow: "left by the opposite flow",
+	offsetbounds.RecordsOfOldSource: "old source topic",
 }
 
 func (p unconsumedBelowOffset) Finding() *finding.Finding {
