@@ -1,11 +1,13 @@
 package engine
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -31,6 +33,38 @@ func TestAdviceFollowsTheHomeOfAMovedGroup(t *testing.T) {
 			t.Errorf("%+v: %s: %s", tc, r.Summary.Verdict, r.Summary.Text)
 		} else if !isHealthy && !strings.Contains(r.Findings[0].Fixes[0].Text, tc.leadingFix) {
 			t.Errorf("%+v: the leading fix is: %s", tc, r.Findings[0].Fixes[0].Text)
+		}
+	}
+}
+
+// A group that auto.offset.reset has sent to the log end leaves the same offsets as one that has read every record.
+func TestSkipsOfAMovedGroupAreKnownOnlyFromItsStart(t *testing.T) {
+	const unknown = "an unknown number of"
+	withJournal := func(wasCommitted bool) func(*snapshot.Snapshot) {
+		return func(s *snapshot.Snapshot) {
+			f, group := &s.Flows[0], s.Flows[0].Moves.OnTarget[0]
+			f.Moves.MayHaveSkipped = f.Moves.OnTarget
+			for _, o := range flow.LookupGroup(flow.ClusterByAlias(s, f.Source), group).OrZero().Offsets.OrZero() {
+				proof := snapshot.StoredProof{Group: group, Topic: o.Topic, Partition: o.Partition, SourceOffset: o.Offset, WasCommitted: wasCommitted}
+				f.StoredProofs = append(f.StoredProofs, proof)
+			}
+		}
+	}
+	for name, c := range map[string]struct {
+		change func(*snapshot.Snapshot)
+		want   string
+	}{
+		"cutover has counted them":   {func(*snapshot.Snapshot) {}, "0"},
+		"it was recorded afterwards": {func(s *snapshot.Snapshot) { s.Flows[0].Moves.MayHaveSkipped = s.Flows[0].Moves.OnTarget }, unknown},
+		"a journal has its start":    {withJournal(true), "0"},
+		"a plan was only made":       {withJournal(false), unknown},
+	} {
+		s := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/moved/no-times.tar.gz")
+		c.change(s)
+		r, _ := Run(s, Options{})
+		moved := r.Groups[slices.IndexFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Group == s.Flows[0].Moves.OnTarget[0] })]
+		if !moved.Moved || moved.Skipped.String() != c.want || r.Summary.Verdict != finding.VerdictHealthy {
+			t.Errorf("%s: %s, moved = %t, %s skipped; want %s", name, r.Summary.Verdict, moved.Moved, moved.Skipped, c.want)
 		}
 	}
 }

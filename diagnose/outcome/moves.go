@@ -77,7 +77,7 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 				Outcome:    finding.OutcomeResumes,
 				Moved:      true,
 				Duplicates: finding.CountBetween(0, 0),
-				Loss:       finding.Loss{Skipped: finding.CountBetween(0, 0), Unreplicated: finding.CountBetween(0, 0), Missing: finding.CountBetween(0, 0)},
+				Loss:       finding.Loss{Skipped: skippedByDepartedGroup(f, id), Unreplicated: finding.CountBetween(0, 0), Missing: finding.CountBetween(0, 0)},
 			}
 			if retirement != nil && !retirement.Unreplicated.IsZeroCount() {
 				moved.Unreplicated = &finding.CountRange{} // unknown: the flow's count may be of other topics

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
@@ -42,6 +43,7 @@ func Predict(row flow.GroupPartition) *Prediction {
 	return predictionCache.PerGroupPartition(row, func(row flow.GroupPartition) *Prediction {
 		p := computeFailover(row)
 		if p.Moved {
+			p.Skipped = skippedInMove(row)
 			p.addRiskOfTest(row)
 		}
 		return &p
@@ -89,6 +91,10 @@ func computeFailover(row flow.GroupPartition) Prediction {
 			"and MirrorMaker 2 has already moved past them",
 			lost, sourceOffset, row.TargetTopicName, row.Part, row.Flow.Target)
 		return out
+	}
+	if row.CheckpointOfOppositeFlow() != nil {
+		why := fmt.Sprintf("its offset on %s seems to come from %s, and not from a consumer", row.Flow.Source, loops.OppositeName(row.Flow))
+		return unknownFailover("committed.source", snapshot.Undetermined(why))
 	}
 	out := weakenIfBeyondSourceEnd(row, checkTargetOffset(row, sourceOffset, partition, absent.Deleted), sourceOffset)
 	if out.Outcome == finding.OutcomeResumes && residence.HasRecordedMove(row.Flow, row.Group) {

@@ -115,7 +115,6 @@ func judgeOffsetInRange(
 	if residence.HasMoved(row) {
 		out.Outcome = finding.OutcomeResumes
 		out.Moved = true
-		out.Skipped = finding.CountBetween(0, 0)
 		out.Why = "its own consumers committed this offset on " + f.Target
 		return out
 	}
@@ -181,6 +180,8 @@ func explainUnconfirmedOffset(
 	}
 	var why string
 	switch {
+	case out.Obstacle.IsAboutEarlierRecords(): // its finding says why
+		return fmt.Sprintf("offset %d on %s may skip %s", out.Obstacle.Offset, f.Target, out.Obstacle.Skipped.WithNoun("record"))
 	case out.Obstacle != nil:
 		why = out.Why
 	case targetOffset > bounds.High && offsetbounds.MayPassOnlyCompacted(row):

@@ -38,6 +38,17 @@ func (j *JournalContents) BelongsToPlan(p *plan.Plan) bool {
 	return p.Digest != "" && (p.Digest == j.Header.PlanDigest || p.Digest == j.Header.Plan.Digest)
 }
 
+// HasCommitted reports whether the journal shows that a group of its plan had the offset of a row on the target.
+func (j *JournalContents) HasCommitted(g *plan.Group, row *plan.Row) bool {
+	if j.refused[g.TargetGroup] || j.IsRollback() {
+		return false
+	}
+	if written := j.history[g.TargetGroup]; written != nil && written.rows[row.TargetPartition()] != nil {
+		return written.rows[row.TargetPartition()].state == StateWritten
+	}
+	return row.Action == plan.ActionAlreadyCorrect
+}
+
 type groupHistory struct {
 	existed bool
 	rows    map[kafka.TopicPartition]*partitionHistory

@@ -80,7 +80,11 @@ func (h *History) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
 
 	for _, group := range moves.OnTarget {
 		last, _ := h.LastArrival(group)
-		if written := last.Group(group).Offsets; last.IsFailover() {
+		written := last.Group(group).Offsets
+		if last.IsRecordedLater || written == nil || written.MaxSkipped > 0 || written.Evidence.Unverified > 0 {
+			moves.MayHaveSkipped = append(moves.MayHaveSkipped, group)
+		}
+		if last.IsFailover() {
 			moves.FailedOver = append(moves.FailedOver, group)
 		} else if written != nil && written.MaxDuplicates > 0 {
 			moves.Behind = append(moves.Behind, group)

@@ -128,7 +128,7 @@ func readFoundJournal(file journalFile) (*foundJournal, error) {
 	}
 	// The offsets of a renamed group were written for another group than the one that a diagnosis judges.
 	p.Groups = slices.DeleteFunc(p.Groups, func(g plan.Group) bool { return g.TargetGroup != g.Group })
-	return &foundJournal{journalFile: file, translations: translationsOfPlan(p)}, nil
+	return &foundJournal{journalFile: file, translations: translationsOfPlan(p, contents)}, nil
 }
 
 func commitsOfRollback(p *plan.Plan) (isUndone map[targetCommit]bool) {

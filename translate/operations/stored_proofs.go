@@ -288,13 +288,13 @@ func readPlanOrJournal(file io.Reader) (none storedEvidence, _ error) {
 		if err != nil {
 			return none, err
 		}
-		return storedEvidence{translations: translationsOfPlan(journal.Header.Plan)}, nil
+		return storedEvidence{translations: translationsOfPlan(journal.Header.Plan, journal)}, nil
 	default:
 		p, err := plan.Read(r)
 		if err != nil {
 			return none, err
 		}
-		return storedEvidence{translations: translationsOfPlan(p)}, nil
+		return storedEvidence{translations: translationsOfPlan(p, nil)}, nil
 	}
 }
 
@@ -314,7 +314,8 @@ func evidenceOfState(flows statefile.Flows) storedEvidence {
 
 func isProved(g proof.Grade) bool { return g.Level == proof.Proved || g.Level == proof.Bounded }
 
-func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
+// translationsOfPlan takes the journal of the plan, or nil.
+func translationsOfPlan(p *plan.Plan, journal *apply.JournalContents) (out []storedTranslation) {
 	if !p.IsCertified {
 		return nil
 	}
@@ -331,6 +332,7 @@ func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
 					Partition:    row.Partition,
 					SourceOffset: row.SourceCommit.Offset,
 					SafeOffset:   *row.TargetOffset,
+					WasCommitted: journal != nil && journal.HasCommitted(&g, &row),
 				},
 				flow:          p.From.Alias + "->" + p.To.Alias,
 				topicID:       row.TopicID,

@@ -182,6 +182,8 @@ func whyUncommitted(row flow.GroupPartition, state finding.LinkState, faults Fau
 func describeOtherCommit(row flow.GroupPartition, behind int64) string {
 	f := row.Flow
 	switch isOfConsumer := residence.WasConsumedOnTarget(row); {
+	case isOfConsumer && behind < 0 && outcome.Predict(row).Moved && outcome.Predict(row).Skipped.IsUnknown():
+		return fmt.Sprintf("its consumers are further on %s than on %s; where they began there is not known", f.Target, f.Source)
 	case isOfConsumer && behind < 0:
 		return fmt.Sprintf("its consumers have read further on %s than on %s", f.Target, f.Source)
 	case isOfConsumer:
