@@ -19,10 +19,13 @@ type Outcome struct {
 	PlanDigest    string           `json:"planDigest"`
 	Started       string           `json:"started"` // RFC 3339, UTC
 	Ended         string           `json:"ended"`
-	// Result is "done" (all offsets are as planned), "partial" (only some were written) or "refused" (none were written).
+	// Result is "done" (all offsets are as planned), "partial" (only some were written, or they will not last) or "refused"
+	// (none were written).
 	Result  string `json:"result"`
 	Wrote   bool   `json:"wrote"`   // a write request took effect, or may have
-	Partial bool   `json:"partial"` // only some offsets were written
+	Partial bool   `json:"partial"` // Result is "partial"
+	// Overwrite is set if MirrorMaker 2 may replace offsets with ones that skip records.
+	Overwrite *Overwrite `json:"overwrite,omitempty"`
 	// Caveat is a short warning for the result's first line, such as "MirrorMaker 2 may overwrite the offsets". Remarks has the details.
 	Caveat string `json:"-"`
 	// DryRun means that nothing was written. Result and the counts predict a real run in which every request succeeds.
@@ -48,6 +51,17 @@ const (
 	ResultPartial = "partial"
 	ResultRefused = "refused"
 )
+
+// Overwrite names the groups whose offsets MirrorMaker 2's group offset sync may replace with ones that skip records.
+type Overwrite struct {
+	Risk   plan.OverwriteRisk `json:"risk"` // the highest of the groups
+	Code   finding.Code       `json:"code"`
+	Groups []string           `json:"groups"` // ids on the target
+	Reason string             `json:"because"`
+}
+
+// WillNotLast reports whether the result is partial because of Overwrite.
+func (o *Outcome) WillNotLast() bool { return o.Overwrite != nil && o.Overwrite.Risk.IsExpected() }
 
 type Refusal struct {
 	Code   finding.Code `json:"code"`
@@ -133,6 +147,8 @@ type GroupOutcome struct {
 	Members     []string           `json:"holders,omitempty"` // members of an active group
 	Remarks     []string           `json:"remarks,omitempty"`
 	Partitions  []PartitionOutcome `json:"partitions"`
+	// SkippingCommit is the plan's forecast, or that of the new plan if the group was replanned. It may be nil.
+	SkippingCommit *plan.SkippingCommit `json:"-"`
 }
 
 type PartitionOutcome struct {

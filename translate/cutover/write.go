@@ -80,6 +80,10 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 		return false, nil
 	}
 	r.report(Event{Kind: EventRefused, Outcome: result.Outcome})
+	if result.Outcome.WillNotLast() {
+		return false, problem.Errorf(problem.PartialWrite, "the offsets will not last; do not start the consumers on %q yet. "+
+			"Run the command again without --accept %s, and follow its fix", r.toInfo.Alias, codes.WillBeOverwritten)
+	}
 	if result.Outcome.Wrote {
 		return false, problem.Errorf(problem.PartialWrite, "only some offsets were written; "+
 			"do not start the consumers on %q yet", r.toInfo.Alias)
@@ -98,6 +102,7 @@ func (r *runner) apply(
 		Session:     s,
 		JournalPath: r.Store.FreeJournalPath(r.wave),
 		BeforeWrite: r.BeforeWrite,
+		IsDrill:     r.move.IsDrill(),
 		Options: apply.Options{
 			Tool:              r.Planning.Tool,
 			IdleCheckDuration: -1, // the quiet period has shown that the groups are idle

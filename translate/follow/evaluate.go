@@ -350,7 +350,7 @@ func (f *Follower) checkForSkippedRecords(x *partitionEvaluation, now time.Time)
 			return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, next}, true
 		}
 	}
-	if x.skipsAt(x.checkpoint) {
+	if x.skipsAt(x.checkpoint) || x.row.UndoesLoweringAt(x.checkpoint, x.result.Impacts) {
 		because := fmt.Sprintf("MirrorMaker 2's checkpoint offset for %v is %d, above the translated offset %d: "+
 			"it overwrites any lower offset, and a failover would skip records%s", x.tp, x.checkpoint, t.Target, x.whyHeld())
 		next := "if its next checkpoint does not resolve this, " + disableSyncHint

@@ -31,6 +31,11 @@ type Executor struct {
 	Confirm func(ctx context.Context, question string, to plan.Cluster) error
 	// BeforeWrite, if not nil, is called after Confirm, once the client for the target cluster is open.
 	BeforeWrite func()
+	// DiscoverFlows, if not nil, opens a session that finds MirrorMaker 2 on the clusters. It is called if Session has no
+	// flow, and the result depends on whether MirrorMaker 2 is running.
+	DiscoverFlows func(context.Context) (*session.Session, error)
+	// IsDrill is set if the offsets are for test consumers, beside which MirrorMaker 2 is meant to go on.
+	IsDrill bool
 }
 
 // Result describes what an apply, resume or rollback wrote. It can accompany an error, since some writes may precede a failure.
@@ -48,7 +53,9 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 				why.Fix = fs[0].Fixes[0].Text
 			}
 		}
-		return &Result{Outcome: apply.OutcomeWithoutWrites(p, "apply", why, e.Options)}, nil
+		out := apply.OutcomeWithoutWrites(p, "apply", why, e.Options)
+		e.judgeOverwrite(ctx, p, out)
+		return &Result{Outcome: out}, nil
 	}
 	if err := checkRetention(ctx, e.Session, p.To.Alias, p.Options); err != nil {
 		return nil, err
@@ -71,10 +78,11 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 	opts.ExplainMM2Commit = e.mm2CommitExplainer(ctx, p)
 	out, err := apply.Run(ctx, p, t, src, j, opts)
 	if out != nil {
+		e.judgeOverwrite(ctx, p, out)
 		if out.ChangesOffsets() {
-			remarks := overwriteRemarks(p)
+			remarks := overwriteRemarks(p, out)
 			if out.Remarks = append(out.Remarks, remarks...); len(remarks) > 0 {
-				out.Caveat = "MirrorMaker 2 may overwrite the offsets"
+				out.Caveat = mayOverwriteCaveat
 			}
 			if isSourceUp := !p.From.Lost && !e.SourceLost; isSourceUp {
 				remarkOnReplicationLag(out, p)
@@ -106,6 +114,9 @@ func (e *Executor) Resume(ctx context.Context, j *apply.FileJournal, l *apply.Jo
 	defer cancel()
 	opts.ExplainMM2Commit = e.mm2CommitExplainer(ctx, p)
 	out, err := apply.Resume(ctx, l, t, src, j, opts)
+	if isRollback := l.Header.Command == "rollback"; !isRollback {
+		e.judgeOverwrite(ctx, p, out)
+	}
 	return &Result{out, j.Path()}, err
 }
 
@@ -250,8 +261,13 @@ func untranslatedRemarks(p *plan.Plan) (remarks []string) {
 	return remarks
 }
 
-// overwriteRemarks returns warnings about offsets that MirrorMaker 2 may overwrite. The write still counts as successful.
-func overwriteRemarks(p *plan.Plan) []string {
+// overwriteRemarks returns warnings about offsets that MirrorMaker 2 may overwrite, whether or not that does harm.
+func overwriteRemarks(p *plan.Plan, out *apply.Outcome) []string {
+	advice := ". Unless you have stopped MirrorMaker 2, follow the steps that translate prints without --apply; " +
+		"check with translate verify --after 2m"
+	if out.WillNotLast() { // the outcome has the steps
+		advice = ""
+	}
 	at, reasons := map[string][]string{}, []string(nil)
 	for _, g := range p.Groups {
 		if g.Action != plan.ActionCommit || g.Persistence.Status != "overwritten" && g.Persistence.Status != "unknown" {
@@ -263,7 +279,7 @@ func overwriteRemarks(p *plan.Plan) []string {
 		at[g.Persistence.Reason] = append(at[g.Persistence.Reason], g.TargetGroup)
 	}
 	for i, r := range reasons {
-		reasons[i] = fmt.Sprintf("%s: %s: %s. Unless you have stopped MirrorMaker 2, follow the steps that translate prints without --apply; check with translate verify --after 2m", codes.WillBeOverwritten, strings.Join(at[r], ", "), r)
+		reasons[i] = fmt.Sprintf("%s: %s: %s%s", codes.WillBeOverwritten, strings.Join(at[r], ", "), r, advice)
 	}
 	return reasons
 }

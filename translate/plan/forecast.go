@@ -1,6 +1,11 @@
 package plan
 
-import "github.com/mm2doctor/mm2doctor/internal/finding"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+)
 
 // OverwriteForecast predicts whether a group's offsets will survive MirrorMaker 2's group offset sync.
 type OverwriteForecast struct {
@@ -10,6 +15,8 @@ type OverwriteForecast struct {
 	Reason string `json:"because,omitempty"`
 	// Steps lists, in order, what the operator must do so that MirrorMaker 2 does not overwrite the offsets. It may be empty.
 	Steps []finding.FixStep `json:"first,omitempty"`
+	// Skips is set if the offset that MirrorMaker 2 would commit skips records. Plans of earlier releases lack it.
+	Skips *SkippingCommit `json:"skips,omitempty"`
 	// Actions is the deployment-independent form of Steps. It is not saved in plan files.
 	Actions []MM2Action `json:"-"`
 	// IsPrevented is set in a move if the offsets hold only because group offset sync is stopped, or excludes the group.
@@ -31,3 +38,42 @@ const (
 	StatusOverwritten = "overwritten"
 	StatusUnknown     = "unknown"
 )
+
+// SkippingCommit is an offset that group offset sync would commit over a planned one, and at which the group skips records.
+type SkippingCommit struct {
+	Topic     string `json:"topic"` // on the target
+	Partition int32  `json:"partition"`
+	Planned   int64  `json:"planned"`
+	Offset    int64  `json:"offset"`
+	// IsCheckpointed is set if Offset is in a checkpoint already. Otherwise the next checkpoint will have it.
+	IsCheckpointed bool `json:"checkpointed"`
+	// WasRunning is set if MirrorMaker 2 was seen to run when the plan was made.
+	WasRunning bool `json:"running"`
+}
+
+// OverwriteRisk says how certain a SkippingCommit is once the plan has been applied. The least certain comes first.
+type OverwriteRisk int
+
+const (
+	NoOverwrite            OverwriteRisk = iota
+	OverwriteIfRunning                   // MirrorMaker 2 is stopped, or not known to run
+	OverwriteUnlessStopped               // it ran when the plan was made, and nothing newer is known
+	OverwriteByRunning
+	OverwriteSeen
+)
+
+// IsExpected reports whether the offsets will not last, by the newest evidence.
+func (r OverwriteRisk) IsExpected() bool { return r >= OverwriteUnlessStopped }
+
+var overwriteRiskNames = []string{"none", "if-running", "unless-stopped", "running", "seen"}
+
+func (r OverwriteRisk) MarshalText() ([]byte, error) { return []byte(overwriteRiskNames[r]), nil }
+
+func (r *OverwriteRisk) UnmarshalText(text []byte) error {
+	i := slices.Index(overwriteRiskNames, string(text))
+	if i < 0 {
+		return fmt.Errorf("unknown risk of an overwrite: %q", text)
+	}
+	*r = OverwriteRisk(i)
+	return nil
+}

@@ -26,6 +26,11 @@ func (r *Row) MaySkipAt(at int64, counts []OffsetImpact) bool {
 	return to != nil && at > *to && !(at <= r.TargetLogEnd && SkipsNothing(counts, at))
 }
 
+// UndoesLoweringAt reports whether a target offset passes records for whose sake the translated offset was lowered.
+func (r *Row) UndoesLoweringAt(at int64, counts []OffsetImpact) bool {
+	return r.Obstacle != nil && r.MaySkipAt(at, counts)
+}
+
 // OffsetImpact is the number of duplicates and skipped records for a consumer that starts at a target offset. If the records could not be
 // counted, IsExact is false and both are upper bounds from offset differences, or -1 if the target's log offsets are unknown too.
 type OffsetImpact struct {

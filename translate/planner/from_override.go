@@ -23,6 +23,7 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 	}
 
 	if translated != nil {
+		x.ownTranslation = translated
 		c.bound = translated.bound
 		c.sync = translated.sync
 		c.verdict = translated.verdict

@@ -35,6 +35,9 @@ func (d *Draft) forecastOverwrite(g *groupDraft) plan.OverwriteForecast {
 	case mode == syncUnknown:
 		return plan.OverwriteForecast{Status: plan.StatusUnknown, Actions: applyWhileStopped, Reason: d.describeSyncMode(mode)}
 	}
+	if forecast.Status == plan.StatusOverwritten {
+		forecast.Skips = d.skippingCommitOf(g)
+	}
 	return d.allowForStoppedSync(g, forecast)
 }
 
@@ -114,11 +117,9 @@ func (d *Draft) allowForStoppedSync(g *groupDraft, forecast plan.OverwriteForeca
 // cannotSync reports whether MirrorMaker 2 is unable to commit for a group: its group filter excludes the group, or it
 // appears to be down and the source is lost.
 func (d *Draft) cannotSync(g *groupDraft) bool {
-	filter := d.groupSyncFlow.ExplainGroupFilter(g.group.Group)
 	liveness := activity.StatusOf(d.groupSyncFlow).Process
 	cannotRestart := d.sel.SourceLost && liveness >= activity.LivenessSuspect // it does not start without its source
-	isExcluded := filter.Known && !filter.Passes
-	return isExcluded || cannotRestart
+	return isGroupExcluded(d.groupSyncFlow, g.group.Group) || cannotRestart
 }
 
 // actionsAgainst returns what the operator must do to MirrorMaker 2 so that a group's planned offsets stay.

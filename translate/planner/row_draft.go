@@ -33,6 +33,9 @@ type rowDraft struct {
 	// consumer's. It may then be lowered to what the group is known to have consumed, at the cost of duplicates.
 	isRaisedSinceStay bool
 
+	// ownTranslation is the translation of the group's source offset, if an offset from --from-file replaces it. It may be nil.
+	ownTranslation *choice
+
 	isUncommitted     bool // outside a move: the group has no commit on the source, but an offset on the target
 	isOverBudget      bool // the read budget ran out before the offset was found
 	isSuperseded      bool // the source is lost, and a later move may have set a lower offset there; see Arrival

@@ -28,7 +28,7 @@ func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 	if err := t.outcomeDetails(out, t.dryRunRows); err != nil {
 		return err
 	}
-	if !o.IsPlanShown {
+	if !o.IsPlanShown || out.WillNotLast() {
 		t.beginActions()
 		t.writeSteps(t.stepsAfterWrite(out))
 	}

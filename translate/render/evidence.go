@@ -77,6 +77,9 @@ func (e evidence) describeSkipped(p *plan.Plan, skipped countRange) skippedText 
 	if mayMissRewind(p) {
 		text.conditions = append(text.conditions, "a group was rewound or deleted on "+p.From.Alias+" since its offsets were read")
 	}
+	if maySkipByOverwrite(p) {
+		text.conditions = append(text.conditions, "MirrorMaker 2 overwrites the offsets")
+	}
 	levels := strings.TrimPrefix(labeledCounts{{e.Proved, "proved"}, {e.Bounded, "bounded"}, {e.Assumed, "assumed"}, {e.Unverified, "unverified"}}.String(), ", ")
 	isProved := e.Bounded+e.Assumed+e.Unverified == 0 && !skipped.unbounded
 	conjunction := ", unless"

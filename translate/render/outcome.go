@@ -53,6 +53,9 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 // stepsAfterWrite returns what is left to do once the write has ended: in a failover, for the groups that still run on
 // the source, or to finish a move.
 func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
+	if t.plan != nil && out.WillNotLast() {
+		return t.stepsAgainstOverwrite()
+	}
 	if t.isFailover() && !out.DryRun && out.Refusal == nil {
 		return startSteps(t.plan, groupsUnreadyAfterWrite(out))
 	}
@@ -61,10 +64,10 @@ func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
 	}
 	running := t.plan.GroupsActiveOnSource()
 	if len(running) == 0 {
-		return stepsOfMove(t.plan, out)
+		return withStopFirst(stepsOfMove(t.plan, out), out)
 	}
 	if written := idleGroupsWrittenAlone(out, running); len(written) > 0 && t.plan.Summary.Refused == 0 {
-		return askWhetherMoving(t.plan, fmt.Sprintf("the written groups (%s)", formatIDs(written)))
+		return withStopFirst(askWhetherMoving(t.plan, fmt.Sprintf("the written groups (%s)", formatIDs(written))), out)
 	}
 	if slices.ContainsFunc(t.plan.Groups, mayExpireOnStop) {
 		steps = append(steps, step{text: "keep a plan (--plan-out), because Kafka may expire a group's offsets once it stops"})
@@ -165,6 +168,9 @@ func (t *printer) outcomeDetails(out *apply.Outcome, table func(*apply.Outcome) 
 		}
 		return nil
 	}
+	if o := out.Overwrite; o != nil {
+		t.label("Warning", term.StyleWarning, o.Reason)
+	}
 	if err := table(out); err != nil {
 		return err
 	}
@@ -196,6 +202,9 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 		bad := g.Refused + g.Failed + g.Unknown + g.Differs + g.PartlyWritten
 		if out.Command == "rollback" {
 			bad += g.Untouched
+		}
+		if bad == 0 && out.WillNotLast() {
+			return fmt.Sprintf("%s: the offsets will not last %s", out.Overwrite.Code, where)
 		}
 		if bad == 0 {
 			return fmt.Sprintf("%s: only partly completed %s", codes.PartlyApplied, where)

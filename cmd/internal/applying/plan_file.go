@@ -3,12 +3,14 @@ package applying
 import (
 	"context"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -18,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/render"
 )
 
 // PlanFileOptions holds the flags of the commands that take a plan or journal file: apply, verify and rollback.
@@ -147,5 +150,42 @@ func (o *PlanFileOptions) NewApplyRun(s *session.Session, outs []output.Destinat
 		ClusterArgs:   o.ConnectionArgs(),
 		Outputs:       outs,
 		sourceLost:    o.SourceLost,
+	}
+}
+
+// NewRunOfPlan is NewApplyRun for a command that writes a plan's offsets. file is "" if the plan comes from a journal.
+func (o *PlanFileOptions) NewRunOfPlan(s *session.Session, outs []output.Destination, p *plan.Plan, file string) *Run {
+	a := o.NewApplyRun(s, outs)
+	if file != "" {
+		args := slices.Concat([]string{"mm2doctor", "translate", "apply", file}, a.ClusterArgs)
+		if o.SourceLost {
+			args = append(args, "--source-lost")
+		}
+		again := cmdline.ShellLine(args)
+		a.NextCommands = &render.NextCommands{Apply: again, ApplySaved: again}
+	}
+	if !o.isSourceLost(p) {
+		a.discoverFlows = func(ctx context.Context) (*session.Session, error) {
+			byAddresses := o.CommonOptions
+			UsePlanAddresses(&byAddresses, p)
+			return byAddresses.Connect(ctx)
+		}
+	}
+	return a
+}
+
+// UsePlanAddresses gives --source and --target the addresses that a plan stores, unless they or a configuration are given.
+func UsePlanAddresses(o *cli.CommonOptions, p *plan.Plan) {
+	if len(o.Files)+len(o.ConnectURL) > 0 {
+		return
+	}
+	source, target := p.From, p.To
+	if p.Direction == "reverse" {
+		source, target = target, source
+	}
+	for flag, c := range map[*[]string]plan.Cluster{&o.Source: source, &o.Target: target} {
+		if len(*flag) == 0 && len(c.Bootstrap) > 0 {
+			*flag = []string{c.Alias + "=" + strings.Join(c.Bootstrap, ",")}
+		}
 	}
 }

@@ -37,6 +37,10 @@ type Run struct {
 	sourceLost    bool
 	IsFreshPlan   bool   // the plan was built in this run (--apply)
 	RewindCommand string // plans again with --allow-rewind; empty unless that is the advice for some refused groups
+	// NextCommands apply the plan again, if MirrorMaker 2 overwrites its offsets. It may be nil.
+	NextCommands *render.NextCommands
+	// discoverFlows finds MirrorMaker 2 on the clusters, for a session that was opened from a plan's addresses. It may be nil.
+	discoverFlows func(context.Context) (*session.Session, error)
 
 	// What has preceded the confirmation, and so is not repeated in the outcome.
 	isPlanShown  bool
@@ -93,12 +97,13 @@ func (a *Run) Executor() *operations.Executor {
 		return a.Confirm(ctx, a.Streams, what, to, a.Session.KubernetesContextOf(to.Alias))
 	}
 	return &operations.Executor{
-		Options:     o,
-		Session:     a.Session,
-		JournalPath: a.Journal,
-		JournalDir:  a.Pod.DataDir,
-		Confirm:     confirm,
-		BeforeWrite: cli.IgnoreClosedPipe,
+		Options:       o,
+		Session:       a.Session,
+		JournalPath:   a.Journal,
+		JournalDir:    a.Pod.DataDir,
+		Confirm:       confirm,
+		BeforeWrite:   cli.IgnoreClosedPipe,
+		DiscoverFlows: a.discoverFlows,
 	}
 }
 
@@ -153,8 +158,9 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 
 func (a *Run) textOptions(screen term.Screen, p *plan.Plan, out *apply.Outcome) render.Options {
 	options := render.Options{Screen: screen, Verbose: a.Verbose, VerifyCommand: a.verifyCommand(p, out)}
-	if out.Command == "apply" {
+	if out.Command == "apply" || out.WillNotLast() {
 		options.AppliedPlan, options.IsSourceLost, options.RewindCommand = p, a.sourceLost, a.RewindCommand
+		options.NextCommands = a.NextCommands
 	}
 	// A file has to make sense without the screen.
 	isOnlyOutput := len(a.Outputs) == 1 && a.Outputs[0].File == ""

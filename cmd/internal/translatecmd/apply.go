@@ -3,7 +3,6 @@ package translatecmd
 import (
 	"context"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -78,7 +77,7 @@ func runApply(ctx context.Context, o *applying.PlanFileOptions, file string) err
 		return err
 	}
 	defer s.Close()
-	a := o.NewApplyRun(s, outs)
+	a := o.NewRunOfPlan(s, outs, p, file)
 	a.Replan = refresh
 	if a.Asks() && !o.Quiet && p.Summary.ToCommit > 0 {
 		o.Streams.Messagef("%s, as of %s:", file, p.CreatedAt)
@@ -121,20 +120,7 @@ func refreshFunc(o *applying.PlanFileOptions, p *plan.Plan) (func(context.Contex
 			}
 		}
 	}
-	if len(t.Files)+len(t.ConnectURL) == 0 {
-		from, to := p.From, p.To
-		if t.Reverse {
-			from, to = to, from
-		}
-		for _, x := range []struct {
-			flag *[]string
-			c    plan.Cluster
-		}{{&t.Source, from}, {&t.Target, to}} {
-			if len(*x.flag) == 0 && len(x.c.Bootstrap) > 0 {
-				*x.flag = []string{x.c.Alias + "=" + strings.Join(x.c.Bootstrap, ",")}
-			}
-		}
-	}
+	applying.UsePlanAddresses(&t.CommonOptions, p)
 	return t.Replan, nil
 }
 
@@ -163,7 +149,7 @@ func resume(ctx context.Context, o *applying.PlanFileOptions, file string, outs 
 		return err
 	}
 	defer s.Close()
-	a := o.NewApplyRun(s, outs)
+	a := o.NewRunOfPlan(s, outs, p, file)
 	result, err := a.Executor().Resume(ctx, j, l)
 	return a.Finish(ctx, p, "resume", result, err)
 }

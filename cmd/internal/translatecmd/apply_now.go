@@ -44,6 +44,7 @@ func (o *translateOptions) applyNow(ctx context.Context, m *planning.Result, out
 		Outputs:       rest,
 		IsFreshPlan:   true,
 		RewindCommand: o.rewindCommand(m.Plan),
+		NextCommands:  o.nextCommands(m.Plan, true),
 	}
 	if !o.Quiet {
 		if err := a.ShowPlan(shown, m.Plan); err != nil {
