@@ -82,7 +82,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 	r.report(Event{Kind: EventRefused, Outcome: result.Outcome})
 	if result.Outcome.WillNotLast() {
 		return false, problem.Errorf(problem.PartialWrite, "the offsets will not last; do not start the consumers on %q yet. "+
-			"Run the command again without --accept %s, and follow its fix", r.toInfo.Alias, codes.WillBeOverwritten)
+			"Follow the fix that cutover check gives for %s, then continue the move", r.toInfo.Alias, codes.WillBeOverwritten)
 	}
 	if result.Outcome.Wrote {
 		return false, problem.Errorf(problem.PartialWrite, "only some offsets were written; "+

@@ -204,7 +204,11 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 			bad += g.Untouched
 		}
 		if bad == 0 && out.WillNotLast() {
-			return fmt.Sprintf("%s: the offsets will not last %s", out.Overwrite.Code, where)
+			verb := "will"
+			if out.Overwrite.Risk == plan.OverwriteUnlessStopped {
+				verb = "may"
+			}
+			return fmt.Sprintf("%s: the offsets %s not last %s", out.Overwrite.Code, verb, where)
 		}
 		if bad == 0 {
 			return fmt.Sprintf("%s: only partly completed %s", codes.PartlyApplied, where)
