@@ -55,7 +55,7 @@ func ReadOverrides(r io.Reader, group string) (out []plan.OffsetOverride, err er
 		case !table.hasGroups() && group == "":
 			return nil, fmt.Errorf("line %d: topic,partition,offset without a group: specify a single group with --group", n+1)
 		case !table.hasGroups():
-			w.Group, w.LacksGroup = group, true
+			w.Group = group
 		}
 		w.Line = n + 1
 		out = append(out, w)

@@ -15,6 +15,4 @@ type OffsetOverride struct {
 	Partition int32
 	Offset    int64
 	Line      int // 1-based
-	// LacksGroup is set if the row names no group, and Group is that of --group.
-	LacksGroup bool
 }

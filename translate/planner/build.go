@@ -109,6 +109,7 @@ func (d *Draft) reportRisks(answers []TranslationResult) {
 	d.reportEndedEpochs()
 	d.reportRewoundConsumers()
 	d.reportUnprovedMaps()
+	d.reportUntranslatedRows(answers)
 }
 
 // finalCaveats adds the caveats about the data, such as replication lag, and returns all of the plan's caveats. The new

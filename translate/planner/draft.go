@@ -27,7 +27,7 @@ type Draft struct {
 	intactLogs        IntactLogs    // how far the logs seen earlier are known not to have been truncated
 	groups            []*groupDraft
 	positions         []TranslationRequest
-	rowPositions      int // positions[:rowPositions] are group offsets; the rest are log end offsets
+	rowPositions      int // positions[:rowPositions] are group offsets; the rest only serve for counting
 	scope             plan.Scope
 	findings          []finding.Finding
 	caveats           []plan.Caveat
@@ -44,6 +44,8 @@ type Draft struct {
 	checkpointsByPartition map[kafka.TopicPartition][]*snapshot.Checkpoint
 	unproved               []*rowDraft // accepted with --allow-skip although they may skip records
 	overshoot              *overshoot  // cache for newestOvershoot
+
+	fileOffsetLookups map[fileOffset]int // indexes in positions
 
 	topicPairs []plan.TopicPair
 	unmatched  map[string]problem // the source topics that --fallback pairs with a topic whose records do not match

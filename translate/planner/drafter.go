@@ -76,6 +76,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	p.draft.sort()
 	p.indexLookups()
 	p.addPartitionEnds()
+	p.draft.addFileOffsetLookups()
 
 	// Report what the plan does not cover.
 	p.reportGroupsAway()

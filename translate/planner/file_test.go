@@ -125,7 +125,7 @@ func TestReadOffsetOverrides(t *testing.T) {
 		t.Errorf("%+v %v", got, err)
 	}
 	got, err = offsetsfile.ReadOverrides(strings.NewReader("t,0,5\nt,1,6"), "only")
-	if err != nil || len(got) != 2 || got[1] != (plan.OffsetOverride{Group: "only", Topic: "t", Partition: 1, Offset: 6, Line: 2, LacksGroup: true}) {
+	if err != nil || len(got) != 2 || got[1] != (plan.OffsetOverride{Group: "only", Topic: "t", Partition: 1, Offset: 6, Line: 2}) {
 		t.Errorf("%+v %v", got, err)
 	}
 	for _, c := range []struct{ text, want string }{

@@ -57,7 +57,7 @@ func TestOffsetsFromAFile(t *testing.T) {
 		{
 			name: "rows without a group",
 			sel: planner.Selection{
-				Overrides: []plan.OffsetOverride{{Group: "payments", Topic: "a.orders", Line: 1, LacksGroup: true}},
+				Overrides: []plan.OffsetOverride{{Group: "payments", Topic: "a.orders", Line: 1}},
 				Groups:    payments,
 			},
 			says: "nothing was translated",

@@ -14,12 +14,7 @@ import (
 // TranslateOffline translates offsets using only the offset syncs in a snapshot. The results are in the order of the
 // requests.
 func TranslateOffline(s *snapshot.Snapshot, requests []TranslationRequest) []TranslationResult {
-	o := offlineTranslator{
-		snap:     s,
-		clusters: map[string]*flow.Cluster{},
-		bounds:   map[*snapshot.PartitionSyncs]BoundsFunc{},
-		accounts: map[*PartitionPair]*account.Account{},
-	}
+	o := newOfflineTranslator(s)
 	results := make([]TranslationResult, len(requests))
 	for i, request := range requests {
 		results[i] = o.translate(request)
@@ -33,6 +28,15 @@ type offlineTranslator struct {
 	clusters map[string]*flow.Cluster
 	bounds   map[*snapshot.PartitionSyncs]BoundsFunc
 	accounts map[*PartitionPair]*account.Account
+}
+
+func newOfflineTranslator(s *snapshot.Snapshot) offlineTranslator {
+	return offlineTranslator{
+		snap:     s,
+		clusters: map[string]*flow.Cluster{},
+		bounds:   map[*snapshot.PartitionSyncs]BoundsFunc{},
+		accounts: map[*PartitionPair]*account.Account{},
+	}
 }
 
 // partition returns the snapshot's data on a partition, or the zero value if it has none.

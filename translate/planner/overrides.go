@@ -31,10 +31,6 @@ type (
 
 func (u unknownPartitionForLine) cause() *snapshot.UnknownReason { return u.reason }
 
-// untranslatedRows is the warning that --group has turned the rows of a file into target offsets. Without --group, the
-// same rows are source offsets, so the user may expect a translation.
-type untranslatedRows struct{ first *plan.OffsetOverride }
-
 // offsetsFileReader adds the lines of an offsets file to a draft. The file names groups and topics as they are called
 // on the target, and the maps are keyed by those names.
 type offsetsFileReader struct {
@@ -55,9 +51,6 @@ func (p *drafter) addOverrides() error {
 	}
 	if len(file.groups) == 0 {
 		return p.noSelectedLineError()
-	}
-	if first := &p.sel.Overrides[0]; first.LacksGroup {
-		p.draft.warn(untranslatedRows{first})
 	}
 
 	p.unpaired = nil // the file's offsets need no pairing of topics
@@ -174,6 +167,7 @@ func (p *drafter) addOverrideRow(g *groupDraft, from sourceOffset, line *plan.Of
 func (p *drafter) addUnreplicatedRow(g *groupDraft, topic string, line *plan.OffsetOverride) *rowDraft {
 	x := g.newRow(p.mappingFor(route{target: line.Topic}, topic, line.Partition), topic, plan.FromFile)
 	x.row.NoMM2OffsetReason = "no flow replicates to this topic"
+	x.isUnreplicated = true
 	x.checkpoint = p.checkpointOf(x)
 	switch {
 	case x.target.Unknown():

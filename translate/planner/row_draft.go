@@ -37,6 +37,7 @@ type rowDraft struct {
 	ownTranslation *choice
 
 	isUncommitted     bool // outside a move: the group has no commit on the source, but an offset on the target
+	isUnreplicated    bool // the row is from --from-file, and no source partition is replicated to its partition
 	isOverBudget      bool // the read budget ran out before the offset was found
 	isSuperseded      bool // the source is lost, and a later move may have set a lower offset there; see Arrival
 	predatesRewind    bool // the source is lost, and the group was rewound there after this offset was saved

@@ -239,3 +239,63 @@ func (n nothingSaved) describe(d *Draft) message {
 	}
 	return m
 }
+
+func (u untranslatedRows) describe(d *Draft) message {
+	verb := "are"
+	if len(u.rows) == 1 {
+		verb = "is"
+	}
+	reason := fmt.Sprintf("nothing was translated: the rows of %s are taken as topics and offsets on %s, and %s %s not what "+
+		"mm2doctor would set. If they are offsets on %s, %s", option.FromFile, d.to.Alias, count(len(u.rows), "offset"), verb,
+		d.from.Alias, u.describeSkipped(d))
+	return message{reason: reason, fix: u.adviseTranslating(d)}
+}
+
+func (u untranslatedRows) describeSkipped(d *Draft) string {
+	subject := "the groups"
+	if groups := u.groups(); len(groups) == 1 {
+		subject = "group " + groups[0].group.TargetGroup
+	}
+	records := count(u.maxSkipped, "record")
+	switch {
+	case u.maxSkipped == 0 && u.hasUncounted:
+		return subject + " may start at the wrong records"
+	case u.maxSkipped == 0:
+		return subject + " would skip nothing, but may get duplicates"
+	case u.minSkipped == 0:
+		records = "up to " + records
+	case u.minSkipped < u.maxSkipped:
+		records = finding.FormatCount(int(u.minSkipped)) + "-" + records
+	}
+	text := subject + " would skip " + records
+	if x := u.example; x != nil {
+		text += fmt.Sprintf(": offset %d of %s on %s is %d on %s", *x.override, x.row.SourcePartition(), d.from.Alias, u.translation, d.to.Alias)
+	}
+	return text
+}
+
+// adviseTranslating gives the flags for the first group. They cover all of its rows, since a file has only one meaning.
+func (u untranslatedRows) adviseTranslating(d *Draft) advice {
+	const maxPositions = 8
+	groups := u.groups()
+	var positions []string
+	for _, x := range groups[0].rows {
+		if x.override != nil {
+			positions = append(positions, fmt.Sprintf("%s:%d=%d", x.row.Topic, x.row.Partition, *x.override))
+		}
+	}
+	list, rest := strings.Join(positions, ","), ""
+	if len(positions) > maxPositions {
+		list = "LIST"
+		rest = fmt.Sprintf(", where LIST has all %s of the group, as in %s", count(len(positions), "row"), strings.Join(positions[:2], ","))
+	}
+	if len(groups) > 1 {
+		rest += ". Do the same for each other group in the file"
+	}
+	replaced := advise("%s", option.FromFile)
+	if len(d.sel.Groups) > 0 {
+		replaced = advise("%s and %s", option.FromFile, option.Group)
+	}
+	return advise("if they are offsets on %s, have them translated: replace %s with %s %s %s %s%s", d.from.Alias, replaced,
+		option.Group, finding.ShellQuote(groups[0].group.TargetGroup), option.Position, list, rest)
+}

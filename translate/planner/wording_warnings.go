@@ -239,16 +239,3 @@ func (a acceptedExtrapolations) describe(*Draft) message {
 		fix: advise("%s earliest instead of --allow-skip reprocesses those partitions and skips nothing", option.Fallback),
 	}
 }
-
-func (u untranslatedRows) describe(d *Draft) message {
-	topic, isReplica := d.flow.SourceTopicOf(u.first.Topic)
-	if !isReplica {
-		topic = u.first.Topic
-	}
-	return message{
-		reason: fmt.Sprintf("nothing was translated: with %s, the rows of %s are taken as topics and offsets on %s",
-			option.Group, option.FromFile, d.to.Alias),
-		fix: advise("if they are offsets on %s, replace %s with one %s for each row, such as %s %s:%d=%d", d.from.Alias,
-			option.FromFile, option.Position, option.Position, topic, u.first.Partition, u.first.Offset),
-	}
-}

@@ -1,0 +1,122 @@
+package planner
+
+import "slices"
+
+// maxSearchedFileOffsets is how many offsets of a file are also searched for as source offsets. The others are placed
+// by the offset syncs in the snapshot, which costs no reading.
+const maxSearchedFileOffsets = 100
+
+// untranslatedRows is the warning that offsets from --from-file are not those that mm2doctor would set. They are taken
+// as target offsets, but the user may have given source offsets, and expect a translation.
+type untranslatedRows struct {
+	rows []*rowDraft
+	// If the offsets are the source's, the groups skip between minSkipped and maxSkipped records.
+	minSkipped, maxSkipped int64
+	// hasUncounted is set if some offsets have no counterpart on the source.
+	hasUncounted bool
+	// example is the row that is certain to skip the most, and translation is its offset on the target. It may be nil.
+	example     *rowDraft
+	translation int64
+}
+
+// fileOffset is a number in a file, read as an offset in a source partition.
+type fileOffset struct {
+	*partitionMapping
+	offset int64
+}
+
+// asSourceOffset returns the row's offset from --from-file, unless it cannot be an offset on the source.
+func (d *Draft) asSourceOffset(x *rowDraft) (_ fileOffset, isPossible bool) {
+	if x.override == nil || x.lookupIndex < 0 || x.isUnreplicated || !x.HasSource() || !d.hasOwnSourcePartition(x) {
+		return fileOffset{}, false
+	}
+	isBeyondSource := x.sourceEnd >= 0 && *x.override > x.sourceEnd
+	return fileOffset{x.partitionMapping, *x.override}, !isBeyondSource
+}
+
+func (o fileOffset) request() TranslationRequest {
+	return TranslationRequest{PartitionPair: &o.PartitionPair, Offset: o.offset, CompareOffsets: []int64{o.offset}}
+}
+
+// addFileOffsetLookups requests the translations of a file's first offsets, as if they were the source's.
+func (d *Draft) addFileOffsetLookups() {
+	d.fileOffsetLookups = map[fileOffset]int{}
+	for x := range d.rows {
+		offset, isPossible := d.asSourceOffset(x)
+		if _, isRequested := d.fileOffsetLookups[offset]; isRequested || !isPossible {
+			continue
+		}
+		d.fileOffsetLookups[offset] = len(d.positions)
+		d.positions = append(d.positions, offset.request())
+		if len(d.fileOffsetLookups) == maxSearchedFileOffsets {
+			return
+		}
+	}
+}
+
+// isUntranslated reports whether the row's offset comes from a file, and differs from the group's own translation.
+func (x *rowDraft) isUntranslated() bool {
+	own := x.ownTranslation
+	isAsTranslated := own != nil && own.problem == nil && x.row.ClampToTargetLog(own.offset.Value()) == *x.row.TargetOffset
+	return x.override != nil && !isAsTranslated
+}
+
+// reportUntranslatedRows warns of accepted offsets from a file that mm2doctor would not set, and counts what they skip
+// if they are source offsets.
+func (d *Draft) reportUntranslatedRows(answers []TranslationResult) {
+	var u untranslatedRows
+	var mostSkipped int64
+	bySyncs := newOfflineTranslator(d.snap)
+	for x := range d.acceptedRows {
+		if !x.isUntranslated() {
+			continue
+		}
+		u.rows = append(u.rows, x)
+		offset, isPossible := d.asSourceOffset(x)
+		if !isPossible {
+			u.hasUncounted = true
+			continue
+		}
+		var t TranslationResult
+		if i, isRequested := d.fileOffsetLookups[offset]; isRequested && i < len(answers) {
+			t = answers[i]
+		} else {
+			t = bySyncs.translate(offset.request())
+		}
+		low, high := x.boundsOfTranslation(&t)
+		least, most := max(0, *x.row.TargetOffset-high), max(0, *x.row.TargetOffset-low)
+		if impact := t.impactAt(*x.row.TargetOffset); impact != nil && impact.IsExact {
+			most = min(most, impact.Skipped)
+			least = most
+		}
+		u.minSkipped, u.maxSkipped = u.minSkipped+least, u.maxSkipped+most
+		if low == high && least > mostSkipped {
+			u.example, u.translation, mostSkipped = x, low, least
+		}
+	}
+	if len(u.rows) > 0 {
+		d.warn(u)
+	}
+}
+
+// boundsOfTranslation returns the range in which t places the row's offset from a file. Without a translation, that is
+// the whole target log.
+func (x *rowDraft) boundsOfTranslation(t *TranslationResult) (low, high int64) {
+	found, isFound := t.BestTranslation(*x.override)
+	if !isFound {
+		return x.row.TargetLogStart, x.row.TargetLogEnd
+	}
+	low = x.row.ClampToTargetLog(found.Offset)
+	if t.hasRecordMatch() && found.Verdict.IsAtFirstUnconsumed() {
+		return low, low
+	}
+	return low, max(low, x.row.ClampToTargetLog(found.High))
+}
+
+// groups returns the groups of the rows, each once.
+func (u untranslatedRows) groups() (groups []*groupDraft) {
+	for _, x := range u.rows {
+		groups = append(groups, x.owner)
+	}
+	return slices.Compact(groups)
+}
