@@ -45,6 +45,7 @@ const (
 	CaveatClampedOffsets        CaveatKind = "clamped-offsets" // offsets of --from-file lay outside the target's log
 	CaveatDeletedGroups         CaveatKind = "deleted-groups"  // the source no longer had their offsets when it was last read
 	CaveatUnreadRanges          CaveatKind = "unread-ranges"   // records below the offsets were beyond the read budget
+	CaveatTransforms            CaveatKind = "transforms"      // they may have moved records that were not compared
 )
 
 // CaveatSubject is a group, topic or set of partitions that a caveat applies to, named as on the source cluster.

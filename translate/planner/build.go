@@ -125,6 +125,7 @@ func (d *Draft) finalCaveats(answers []TranslationResult, ends []plan.LogEnd) []
 	} else {
 		d.reportUnreplicated(ends)
 		d.reportActiveProducers(answers)
+		d.reportTransforms()
 	}
 	d.reportClampedOverrides()
 	d.reportUnusedState()

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -183,5 +184,27 @@ func (d *Draft) reportActiveProducers(answers []TranslationResult) {
 	}
 	if len(subjects) > 0 {
 		d.addCaveat(d.activeProducersCaveat(subjects))
+	}
+}
+
+// reportTransforms adds a caveat if the flow has transforms, and offsets pass records that were not compared. Only a
+// comparison shows that a transform has sent records to another partition.
+func (d *Draft) reportTransforms() {
+	const notCompared = proof.AssumeDeletedOriginsConsumed | proof.AssumeOnlyReplicas
+	if !d.flow.HasTransforms() {
+		return
+	}
+	topics := map[string]bool{}
+	for x := range d.acceptedRows {
+		if x.row.Assumptions&notCompared != 0 && partitionsOf(d.to, x.row.TargetTopic) > 1 {
+			topics[x.row.Topic] = true
+		}
+	}
+	var subjects []plan.CaveatSubject
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+		subjects = append(subjects, plan.CaveatSubject{Topic: topic})
+	}
+	if len(subjects) > 0 {
+		d.addCaveat(d.transformsCaveat(subjects))
 	}
 }

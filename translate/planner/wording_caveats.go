@@ -286,3 +286,9 @@ func clampedOffsetsCaveat(rows []*rowDraft) plan.Caveat {
 	return caveat(plan.CaveatClampedOffsets, subjects, "the file has %s outside the log. That of group %s in %s is %s",
 		count(len(rows), "offset"), first.groupID(), first.row.TargetPartition(), first.row.ClampNote)
 }
+
+func (in *inputs) transformsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatTransforms, subjects,
+		"if a transform of %s changes partitions (Kafka's own do not), groups can skip records of %s that were not compared",
+		in.flow.Name(), listSubjects(subjects, byTopic))
+}

@@ -162,5 +162,6 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatStaleState:            "WARNING",
 	plan.CaveatClampedOffsets:        "Changed",
 	plan.CaveatDeletedGroups:         "Deleted",
+	plan.CaveatTransforms:            "Transforms",
 	plan.CaveatUnreadRanges:          "Unread",
 }

@@ -104,6 +104,10 @@ func idleGroupsWrittenAlone(out *apply.Outcome, running []string) (written []str
 func askWhetherMoving(p *plan.Plan, groups string) []step {
 	yes := fmt.Sprintf("Yes: start them on %s, add the groups to MirrorMaker 2's groups.exclude, and declare that home "+
 		"(mm2doctor explain home)", p.To.Alias)
+	if p.Options.ByContent { // nothing shows whether another replicator commits offsets
+		yes = fmt.Sprintf("Yes: turn off the replicator's sync of group offsets, if it has one, and check the offsets with "+
+			"translate verify. Then start them on %s", p.To.Alias)
+	}
 	if p.Direction == "reverse" { // the flow from their new home has to cover them again
 		yes = fmt.Sprintf("Yes: start them on %s%s, and declare that home (mm2doctor explain home). If a flow %s->%[1]s syncs "+
 			"group offsets, add the groups to its groups.exclude", p.To.Alias, returnedTopicsHint(p), p.From.Alias)

@@ -206,7 +206,11 @@ func (t *printer) writeCaveats() {
 			t.writeCommands("", next.ReadAll)
 			continue
 		}
-		t.label(caveatLabels[c.Kind], term.StyleWarning, c.Text())
+		style := term.StyleWarning
+		if c.Kind == plan.CaveatTransforms { // most transforms are harmless
+			style = term.StylePlain
+		}
+		t.label(caveatLabels[c.Kind], style, c.Text())
 	}
 }
 
