@@ -110,6 +110,7 @@ func (d *Draft) reportRisks(answers []TranslationResult) {
 	d.reportEndedEpochs()
 	d.reportRewoundConsumers()
 	d.reportUnprovedMaps()
+	d.reportUntranslatedRows(answers)
 }
 
 // finalCaveats adds the caveats about the data, such as replication lag, and returns all of the plan's caveats. The new
@@ -125,6 +126,7 @@ func (d *Draft) finalCaveats(answers []TranslationResult, ends []plan.LogEnd) []
 	} else {
 		d.reportUnreplicated(ends)
 		d.reportActiveProducers(answers)
+		d.reportTransforms()
 	}
 	d.reportClampedOverrides()
 	d.reportUnusedState()

@@ -53,6 +53,9 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 // stepsAfterWrite returns what is left to do once the write has ended: in a failover, for the groups that still run on
 // the source, or to finish a move.
 func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
+	if t.plan != nil && out.WillNotLast() {
+		return t.stepsAgainstOverwrite()
+	}
 	if t.isFailover() && !out.DryRun && out.Refusal == nil {
 		return startSteps(t.plan, groupsUnreadyAfterWrite(out))
 	}
@@ -61,10 +64,10 @@ func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
 	}
 	running := t.plan.GroupsActiveOnSource()
 	if len(running) == 0 {
-		return stepsOfMove(t.plan, out)
+		return withStopFirst(stepsOfMove(t.plan, out), out)
 	}
 	if written := idleGroupsWrittenAlone(out, running); len(written) > 0 && t.plan.Summary.Refused == 0 {
-		return askWhetherMoving(t.plan, fmt.Sprintf("the written groups (%s)", formatIDs(written)))
+		return withStopFirst(askWhetherMoving(t.plan, fmt.Sprintf("the written groups (%s)", formatIDs(written))), out)
 	}
 	if slices.ContainsFunc(t.plan.Groups, mayExpireOnStop) {
 		steps = append(steps, step{text: "keep a plan (--plan-out), because Kafka may expire a group's offsets once it stops"})
@@ -101,6 +104,10 @@ func idleGroupsWrittenAlone(out *apply.Outcome, running []string) (written []str
 func askWhetherMoving(p *plan.Plan, groups string) []step {
 	yes := fmt.Sprintf("Yes: start them on %s, add the groups to MirrorMaker 2's groups.exclude, and declare that home "+
 		"(mm2doctor explain home)", p.To.Alias)
+	if p.Options.ByContent { // nothing shows whether another replicator commits offsets
+		yes = fmt.Sprintf("Yes: turn off the replicator's sync of group offsets, if it has one, and check the offsets with "+
+			"translate verify. Then start them on %s", p.To.Alias)
+	}
 	if p.Direction == "reverse" { // the flow from their new home has to cover them again
 		yes = fmt.Sprintf("Yes: start them on %s%s, and declare that home (mm2doctor explain home). If a flow %s->%[1]s syncs "+
 			"group offsets, add the groups to its groups.exclude", p.To.Alias, returnedTopicsHint(p), p.From.Alias)
@@ -165,6 +172,9 @@ func (t *printer) outcomeDetails(out *apply.Outcome, table func(*apply.Outcome) 
 		}
 		return nil
 	}
+	if o := out.Overwrite; o != nil {
+		t.label("Warning", term.StyleWarning, o.Reason)
+	}
 	if err := table(out); err != nil {
 		return err
 	}
@@ -196,6 +206,13 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 		bad := g.Refused + g.Failed + g.Unknown + g.Differs + g.PartlyWritten
 		if out.Command == "rollback" {
 			bad += g.Untouched
+		}
+		if bad == 0 && out.WillNotLast() {
+			verb := "will"
+			if out.Overwrite.Risk == plan.OverwriteUnlessStopped {
+				verb = "may"
+			}
+			return fmt.Sprintf("%s: the offsets %s not last %s", out.Overwrite.Code, verb, where)
 		}
 		if bad == 0 {
 			return fmt.Sprintf("%s: only partly completed %s", codes.PartlyApplied, where)
