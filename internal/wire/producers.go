@@ -13,9 +13,20 @@ import (
 type ActiveProducers struct {
 	kafka.TopicPartition
 	IDs []int64
+	// Producers has the details of each of IDs.
+	Producers []ActiveProducer
 	// HasTransactions is set if one of them has ended a transaction there, or has one open.
 	HasTransactions bool
 	Err             error
+}
+
+// ActiveProducer is the state of one producer in a partition. LastSequence and LastTimestamp (ms) are those of its last
+// batch, or -1.
+type ActiveProducer struct {
+	ID              int64
+	LastSequence    int32
+	LastTimestamp   int64
+	IsTransactional bool
 }
 
 const maxPartitionsPerDescribeProducers = 4000
@@ -78,7 +89,9 @@ func (c *Client) describeProducersOn(ctx context.Context, n node, keys []int, ou
 			}
 			for _, producer := range p.ActiveProducers {
 				out[i].IDs = append(out[i].IDs, producer.ProducerID)
-				out[i].HasTransactions = out[i].HasTransactions || producer.CoordinatorEpoch >= 0 || producer.CurrentTxnStartOffset >= 0
+				isTransactional := producer.CoordinatorEpoch >= 0 || producer.CurrentTxnStartOffset >= 0
+				out[i].Producers = append(out[i].Producers, ActiveProducer{producer.ProducerID, producer.LastSequence, producer.LastTimestamp, isTransactional})
+				out[i].HasTransactions = out[i].HasTransactions || isTransactional
 			}
 		}
 	}
