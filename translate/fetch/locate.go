@@ -174,6 +174,7 @@ func translateOnce(
 	l.lookUpFallbackTimestamps(ctx)
 	begun = time.Now()
 	l.translateByRecords(ctx)
+	l.findTargetSigns(ctx)
 	searches := make([]*holeSearch, len(l.pairs))
 	for i, p := range l.pairs {
 		searches[i] = p.newHoleSearch()

@@ -35,6 +35,13 @@ func (r *Row) DescribeObstacle(safe int64) string {
 		cause = fmt.Sprintf("the committed offset %d is beyond the log end offset %d of %s-%d, so the source was truncated or recreated and may have new records below it",
 			r.SourceOffset(), r.SourceEnd, r.Topic, r.Partition)
 	}
+	switch o.Sign {
+	case account.NewerRecords:
+		cause = fmt.Sprintf("the records of %s-%d are newer than the checkpoint that points past them. "+
+			"If the topic was recreated, its earlier records are missing", r.TargetTopic, r.Partition)
+	case account.OtherProducer:
+		cause = fmt.Sprintf("%s-%d has batches of another producer between MirrorMaker 2's, as when a producer has moved early", r.TargetTopic, r.Partition)
+	}
 	effect := "causes " + formatCount(o.Duplicates, "duplicate")
 	switch {
 	case r.Absent().Total().Max > 0: // a record that is missing in its place may have been replicated earlier, below the offset
@@ -65,7 +72,7 @@ func formatCount(c account.Count, noun string) string {
 
 // IgnoreTargetOnlyHint returns advice, to append to a fix, for a topic that other producers write to on purpose.
 func (r *Row) IgnoreTargetOnlyHint() string {
-	if r.Obstacle.Kind != proof.Unaccounted || r.IsHeldByLeftBehind() {
+	if r.Obstacle.Kind != proof.Unaccounted || r.Obstacle.Sign == account.NewerRecords || r.IsHeldByLeftBehind() {
 		return ""
 	}
 	return "; if the groups do not need the records of other producers, pass --ignore-target-only " + finding.ShellQuote(r.TargetTopic)

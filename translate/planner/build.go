@@ -101,6 +101,7 @@ func (d *Draft) reportRisks(answers []TranslationResult) {
 	d.reportEarlierRecords(answers)
 	d.reportRecreatedSources()
 	d.reportRecreatedTargets()
+	d.reportNewerTopics()
 	d.reportObstacles()
 	d.reportLeftBehind()
 	d.reportStoredHolds()

@@ -107,6 +107,7 @@ func (loweredOffsets) class() class         { return class{codes.PlanWouldSkip, 
 func (skippingOffsets) class() class        { return class{codes.PlanWouldSkip, slugs.SkipsRecords} }
 func (readLeftBehind) class() class         { return class{codes.PlanWouldSkip, slugs.StartsEarlier} }
 func (passedLeftBehind) class() class       { return class{codes.PlanWouldSkip, slugs.SkipsRecords} }
+func (newerTopics) class() class            { return class{codes.PlanWouldSkip, slugs.SuspectRecords} }
 func (storedHolds) class() class            { return class{codes.PlanWouldSkip, slugs.StartsEarlier} }
 func (storedDoubt) class() class            { return class{codes.PlanWouldSkip, slugs.SuspectRecords} }
 func (suspectRecords) class() class         { return class{codes.PlanWouldSkip, slugs.SuspectRecords} }

@@ -54,6 +54,9 @@ func (p *drafter) translationRequestFor(x *rowDraft, consumed ConsumedRanges) Tr
 	if p.sel.Reverse || p.sel.Move != nil {
 		request.ConsumedOnTarget = p.noteEarlierConsumption(x.owner, x)
 	}
+	if p.sel.SourceLost {
+		request.LastCheckpoint = x.lastCheckpoint()
+	}
 	request.FallbackTimestamp, _ = p.sel.Options.Fallback.Timestamp()
 	return request
 }

@@ -39,6 +39,7 @@ type rowDraft struct {
 	predatesRewind    bool // the source is lost, and the group was rewound there after this offset was saved
 	mayHaveStaleEpoch bool // the row was translated at ResumeAt, although the source log may be intact
 	hasDoubtfulSyncs  bool // the translation relies on offset syncs that may describe an earlier target topic
+	mayBeRecreated    bool // the source is lost, and the target topic begins after the checkpoint, for an unknown reason
 	isMM2Outdated     bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
 }
 

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -33,6 +34,14 @@ func (s *SyncBounds) syncTime() int64 {
 		return 0
 	}
 	return s.SyncBelow.Time
+}
+
+// Witness returns what SyncBelow says about the target log. s may be nil.
+func (s *SyncBounds) Witness() account.Witness {
+	if s == nil || s.SyncBelow == nil {
+		return account.Witness{}
+	}
+	return account.Witness{End: s.SyncBelow.Downstream + 1, Time: max(s.SyncBelow.Time, s.SnapshotTime)}
 }
 
 // NewSyncBounds converts b, which was derived from the given number of offset syncs. end is the target's log end

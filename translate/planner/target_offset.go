@@ -110,7 +110,8 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (*choice, noTranslatio
 		return nil, noTranslation{cause: recreatedSinceSaved}
 	}
 
-	c = d.withFinalGrade(x, t, d.keptByJournal(x, t, c))
+	c = d.belowTargetSigns(x, t, d.keptByJournal(x, t, c))
+	c = d.withFinalGrade(x, t, c)
 	prefersLogStart := options.Fallback == plan.FallbackEarliest
 	if prefersLogStart && options.LacksRequiredProof(c.offset.Grade()) {
 		return nil, noTranslation{cause: lackOfProof, unproved: c.offset}

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 )
 
 // ClusterPartition is a partition of a topic on one cluster.
@@ -39,6 +40,8 @@ type TranslationRequest struct {
 	// Checkpoint is the target offset in the group's checkpoint, if the source has deleted the record at Offset and the
 	// checkpoint is not for a higher offset. Otherwise it is 0.
 	Checkpoint int64
+	// LastCheckpoint is what the group's checkpoint says about the target log. It is set only if the source is lost.
+	LastCheckpoint account.Witness
 	// Tolerance, unless nil, lets a caller that translates round after round accept the bound from an offset sync.
 	Tolerance *Tolerance
 	// IsLogEnd is set if Offset is the source's log end offset, translated only to count unreplicated records.

@@ -36,6 +36,8 @@ type TranslationResult struct {
 	// StoredObstacles has, if the source is lost, the target offsets at which earlier comparisons found target-only
 	// records. An offset above one of them may skip those records.
 	StoredObstacles []int64
+	// Signs has, if the source is lost, what the target log alone shows. It is nil if nothing stands out.
+	Signs *account.TargetSigns
 	// ConsumedRanges is the part of the request's EarlierConsumption that the target log still has.
 	ConsumedRanges ledger.Ranges
 	// SyncBounds is the range in which the offset syncs place the translation; nil if they give none.

@@ -1,12 +1,15 @@
 package planner
 
 import (
+	"fmt"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// This file has the caveats of a plan for which only the checkpoints are left.
+// This file has the caveats and warnings of a plan for which only the checkpoints are left.
 
 // ownTopicsCaveat is about the target's topics that have the names of the source's, whether they exist yet or not.
 func (in *inputs) ownTopicsCaveat(kind plan.CaveatKind, subjects []plan.CaveatSubject) plan.Caveat {
@@ -35,4 +38,19 @@ func (d *Draft) unmeasuredLossCaveat() plan.Caveat {
 	}
 	return caveat(plan.CaveatUnknownDataLoss, nil, "unknown; replication from %s was last seen about %s ago",
 		d.from.Alias, finding.FormatAge(1000*last.AgeSeconds))
+}
+
+func (n newerTopics) describe(*Draft) message {
+	return message{
+		topics: n.topics,
+		reason: fmt.Sprintf("the offsets in %s may skip records: the first records are newer than the checkpoints, "+
+			"as after a topic was recreated, and no other record was read", abbreviatedList(n.topics)),
+		fix: adviseLogStartUnless("the topics were not recreated"),
+	}
+}
+
+// adviseLogStartUnless limits --require-proof to the topics in doubt. Without the source, it would reject most other offsets too.
+func adviseLogStartUnless(condition string) advice {
+	return advise("if %s, use these offsets; otherwise translate these topics alone, with --topic and %s %s earliest",
+		condition, option.RequireProof, option.Fallback)
 }

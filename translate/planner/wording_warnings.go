@@ -156,11 +156,14 @@ func (s storedDoubt) describe(*Draft) message {
 	}
 }
 
-func (s suspectRecords) describe(*Draft) message {
+func (s suspectRecords) describe(d *Draft) message {
 	fix := advise("raise %s, so that its records are found", option.ReadBudget)
 	if s.assumption == proof.AssumeEarlierReplicator {
 		fix = advise("if an earlier replicator wrote them, or MirrorMaker 2's producer settings have changed, use these offsets; "+
 			"otherwise %s %s earliest starts the groups before them", option.RequireProof, option.Fallback)
+	}
+	if d.sel.SourceLost { // a larger read budget finds no more
+		fix = adviseLogStartUnless("the groups need no records that were produced on " + d.to.Alias)
 	}
 	return message{
 		topics: s.topics,

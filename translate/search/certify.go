@@ -176,6 +176,9 @@ func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 
 // DescribeObstacle says why a translated offset was lowered to below the replica of the first unconsumed record.
 func DescribeObstacle(o *account.Obstacle) string {
+	if o.Sign == account.NewerRecords {
+		return "before records that are newer than the checkpoint"
+	}
 	switch o.Kind {
 	case proof.Unconsumed:
 		return fmt.Sprintf("before unconsumed records that were not replicated again after offset %d", o.Proposed)

@@ -91,6 +91,8 @@ type Settlement struct {
 // many duplicates the lower, safe offset costs instead.
 type Obstacle struct {
 	Kind proof.ObstacleKind `json:"kind"`
+	// Sign is set if the source is lost, and the obstacle was found in the target log alone.
+	Sign Sign `json:"sign,omitempty"`
 	// Proposed is the offset that was refused. The records that might be skipped lie below it.
 	Proposed int64 `json:"beyond"`
 	// Skipped is how many records a group that starts at Proposed would never get.
