@@ -74,6 +74,9 @@ func (s skippedText) String() string {
 
 func (e evidence) describeSkipped(p *plan.Plan, skipped countRange) skippedText {
 	text := skippedText{count: skipped.String(), conditions: plan.SkipConditions(e.assumptions), remarks: e.remarks(p)}
+	if e.assumptions&proof.AssumeSyncsCurrent == 0 && p.TrustsUnconfirmedSyncs() {
+		text.conditions = append(text.conditions, proof.AssumeSyncsCurrent.SkipConditions()...)
+	}
 	if mayMissRewind(p) {
 		text.conditions = append(text.conditions, "a group was rewound or deleted on "+p.From.Alias+" since its offsets were read")
 	}
