@@ -136,6 +136,10 @@ func (p *targetProbe) findOtherProducers() {
 		p.readRange(proof.Range{Start: witnessed.Start, End: witnessed.Start + p.window})
 		p.judgeWriters(witnessed)
 	}
+	// Without an interruption, the record at the witness may as well be a producer's that moved later, with an old event time.
+	if witnessed.End > last.End && !p.HasOtherProducer() {
+		p.unlike, p.unlikeRecords = nil, 0
+	}
 	p.locateFirstOther(witnessed)
 }
 

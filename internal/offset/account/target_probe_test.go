@@ -160,6 +160,8 @@ func TestProbeForOtherProducers(t *testing.T) {
 		"they moved after the loss, without an id": {
 			log:    newProbedLog().add(anonymous, 500).add(firstID, 500).at(afterLoss).add(anonymous, 100),
 			offset: 1000, held: none, requests: 1},
+		"they moved after the loss, without an id and with old event times": {
+			log: newProbedLog().add(firstID, 1000).add(anonymous, 100), offset: 1000, held: none, requests: 2},
 
 		"a block in a short log": {
 			log: newProbedLog().add(anonymous, 500).add(firstID, 200).add(anonymous, 300), offset: 1000, held: 500, requests: 2},
