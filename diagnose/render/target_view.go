@@ -112,7 +112,8 @@ func (p *printer) targetViewLines() (lines []briefLine) {
 		}
 		lines = append(lines, briefLine{"Seen", prefix + describeLastWork(&view)})
 	}
-	unseen := "records that never reached " + p.targetOfViews() + ", commits after the checkpoints, and other groups of the source"
+	unseen := "records that never reached " + p.targetOfViews() + ", commits after the checkpoints, other groups of the source, " +
+		"and whether the offsets skip records"
 	return append(lines, briefLine{"Not seen", unseen})
 }
 
