@@ -102,6 +102,7 @@ func (d *Draft) reportRisks(answers []TranslationResult) {
 	d.reportUncomparedEarlierRecords()
 	d.reportRecreatedSources()
 	d.reportRecreatedTargets()
+	d.reportNewerTopics()
 	d.reportObstacles()
 	d.reportLeftBehind()
 	d.reportStoredHolds()
