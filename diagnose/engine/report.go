@@ -91,6 +91,7 @@ func buildReport(model *flow.Model, e *engine, topics []flow.NamePattern, o Opti
 	}
 	e.addRecordsOfFlows(r, topics)
 	describeReplication(r)
+	r.Summary.IncompleteGroupLists = incompleteGroupLists(model)
 	summarizeOutcomes(r, model.MaxDuplicates())
 	nameExclusions(r, excludedTopics, excludedGroups)
 	namePossibleLoss(model, r)

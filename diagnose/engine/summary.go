@@ -61,16 +61,15 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
 		setSummaryText(s, "group "+worst.Group+" "+worst.Text, "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups == s.ExpectedGroups:
-		setSummaryText(s, fmt.Sprintf("all %s groups have moved to %s", finding.FormatCount(s.MovedGroups), targetOf(groups)), "", "")
+		setSummaryText(s, everyGroupText(s)+" have moved to "+targetOf(groups), "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups > 0:
-		setSummaryText(s, fmt.Sprintf("all %s groups %s (%s already moved)",
-			finding.FormatCount(s.ExpectedGroups), resume, finding.FormatCount(s.MovedGroups)), ": ", counts)
+		setSummaryText(s, fmt.Sprintf("%s %s (%s already moved)", everyGroupText(s), resume, finding.FormatCount(s.MovedGroups)), ": ", counts)
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1:
 		setSummaryText(s, "group "+worst.Group+" "+resume, ": ", counts)
 	case s.ResumingGroups == s.ExpectedGroups:
-		setSummaryText(s, fmt.Sprintf("all %s groups %s", finding.FormatCount(s.ExpectedGroups), resume), ": ", counts)
+		setSummaryText(s, everyGroupText(s)+" "+resume, ": ", counts)
 	case onlyTrailsTraffic(r):
-		who := fmt.Sprintf("all %s groups ", finding.FormatCount(s.ExpectedGroups))
+		who := everyGroupText(s) + " "
 		if s.ExpectedGroups == 1 {
 			who = "group " + worst.Group + " "
 		}
@@ -86,7 +85,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 			headline += fmt.Sprintf(" (%s waiting for MirrorMaker 2)", finding.FormatCount(waiting))
 		}
 		if waiting == s.ExpectedGroups && s.GroupsAwaitingOffset == 0 { // "0 of 3 would resume" would read as a fault
-			headline = fmt.Sprintf("all %s groups are waiting for MirrorMaker 2 to catch up", finding.FormatCount(waiting))
+			headline = everyGroupText(s) + " are waiting for MirrorMaker 2 to catch up"
 		}
 		if unknown > 0 && unknown+waiting == s.ExpectedGroups {
 			headline = fmt.Sprintf("the failover outcome of %s of %s groups is unknown", finding.FormatCount(unknown), finding.FormatCount(s.ExpectedGroups))

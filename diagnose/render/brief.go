@@ -53,6 +53,7 @@ func (p *printer) briefLines() []briefLine {
 	if f == nil {
 		say("Result", p.summaryBesideRows())
 		say("First", p.stopWarning())
+		say("Note", p.missingGroupsNote())
 		if q := p.report.OpenQuestion; q != nil {
 			say("Likely", strings.Join(q.LikelyCauses, "; or "))
 			return append(out, briefLine{"Decide", p.clean(q.Command)})
@@ -75,6 +76,7 @@ func (p *printer) briefLines() []briefLine {
 		risk = "on a failover now, " + p.summaryBesideRows()
 	}
 	say("Impact", risk)
+	say("Note", p.missingGroupsNote())
 	if p.showsTargetViews() {
 		for _, line := range p.targetViewLines() {
 			say(line.label, line.text)

@@ -45,6 +45,7 @@ func WriteText(w io.Writer, r *finding.Report, o Options) error {
 func (p *printer) printReport() error {
 	o := p.opts
 	p.printOverview()
+	p.field("Note", p.prose(p.missingGroupsNote()))
 	p.printChains()
 	if o.Verbose {
 		p.Blank()

@@ -196,6 +196,8 @@ type Summary struct {
 	DueSeconds int64 `json:"dueSeconds,omitempty"`
 	// ExcludedTopics lists the topics that a checked group consumes and the topic filter excludes. Outcome does not cover them.
 	ExcludedTopics []string `json:"excludedTopics,omitempty"`
+	// IncompleteGroupLists has the sources that may have further groups. Neither Outcome nor the counts cover those.
+	IncompleteGroupLists []IncompleteGroupList `json:"incompleteGroupLists,omitempty"`
 
 	// NotRead names the optional facts that could not be read, such as "ACLs on a". JSON has them in NotChecked.
 	NotRead []string `json:"-"`

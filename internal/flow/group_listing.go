@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -21,3 +22,22 @@ func (c *Cluster) ListGroupsError() *snapshot.UnknownReason {
 }
 
 func (f *Flow) SourceListGroupsError() *snapshot.UnknownReason { return f.Src.ListGroupsError() }
+
+// SilentGroupOmission says why the list may lack groups although no broker has failed to list them. It is nil otherwise.
+// Without Describe on the cluster, a principal sees only the groups that it may describe.
+func (c *Cluster) SilentGroupOmission() *snapshot.UnknownReason {
+	unknown := c.GroupsComplete.Reason()
+	if unknown == nil || !c.Groups().Known() || c.ListGroupsError() != nil {
+		return nil
+	}
+	isPermissionUnknown := unknown.API == "DescribeCluster" && !c.Acls.Absent()
+	if unknown.Code == snapshot.ReasonDenied || isPermissionUnknown {
+		return unknown
+	}
+	return nil
+}
+
+// NeedsGroupList reports whether the values of --group depend on the list of groups. A name is looked up directly.
+func NeedsGroupList(patterns []string) bool {
+	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return !IsLiteralPattern(pattern) })
+}

@@ -61,6 +61,11 @@ func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
 		out = append(out, GroupStatus{Reason: "without --state-out or a declared home, a group that was deleted at home after " +
 			"a drill can look new, and get the drill's offsets there"})
 	}
+	for _, c := range p.Caveats {
+		if c.Kind == plan.CaveatUnknownGroups {
+			out = append(out, GroupStatus{Reason: c.Text()})
+		}
+	}
 	for _, l := range p.Scope.Exclusions {
 		affected := l.Examples[0]
 		if l.Count > 1 {

@@ -26,7 +26,7 @@ type CaveatKind string
 
 const (
 	CaveatExcludedGroups        CaveatKind = "excluded-groups"
-	CaveatUnknownGroups         CaveatKind = "unknown-groups"  // groups whose offsets were lost with the source cluster
+	CaveatUnknownGroups         CaveatKind = "unknown-groups"  // their offsets were lost with the source, or ACLs may hide them
 	CaveatResidentGroups        CaveatKind = "resident-groups" // they live on the target, and are left out
 	CaveatGroupsAway            CaveatKind = "groups-away"     // they run away from their assigned home, as in a drill
 	CaveatExcludedTopics        CaveatKind = "excluded-topics"

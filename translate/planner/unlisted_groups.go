@@ -1,8 +1,6 @@
 package planner
 
 import (
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -16,11 +14,19 @@ type unlistedGroups struct {
 // reportUnlistedGroups reports an error if a source broker failed to list its groups. The failure does not matter if
 // all groups were requested by name, since each was then looked up directly.
 func (p *drafter) reportUnlistedGroups() {
-	needsList := func(pattern string) bool { return !flow.IsLiteralPattern(pattern) }
-	areAllNamed := len(p.sel.Groups) > 0 && !slices.ContainsFunc(p.sel.Groups, needsList)
-	if p.from.ListGroupsError() != nil && !areAllNamed {
+	if p.from.ListGroupsError() != nil && flow.NeedsGroupList(p.sel.Groups) {
 		p.draft.reportAs(finding.Error, unlistedGroups{p.unlistedGroupsWithCheckpoints()})
 	}
+	if p.mayLackHiddenGroups() {
+		p.draft.addCaveat(p.hiddenGroupsCaveat())
+	}
+}
+
+// mayLackHiddenGroups reports whether ACLs may keep groups out of the plan unnoticed. A move names its groups, but has
+// taken them from the list.
+func (p *drafter) mayLackHiddenGroups() bool {
+	dependsOnList := flow.NeedsGroupList(p.sel.Groups) || p.sel.Move != nil
+	return dependsOnList && !p.sel.SourceLost && p.from.SilentGroupOmission() != nil
 }
 
 // unlistedGroupsWithCheckpoints returns the sorted ids of the selected groups that have checkpoints, but are missing

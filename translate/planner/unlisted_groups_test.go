@@ -1,11 +1,13 @@
 package planner_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -30,6 +32,27 @@ func TestIncompleteGroupListIsReported(t *testing.T) {
 		}
 		if told != c.told {
 			t.Errorf("%s %v: %+v", c.gap, c.groups, p.Findings)
+		}
+	}
+}
+
+func TestPlanSaysThatACLsMayHideGroups(t *testing.T) {
+	hidden := snapshot.UnknownFact[bool](&snapshot.UnknownReason{Code: "denied", Cluster: "a", API: "ListGroups cluster"})
+	for name, c := range map[string]struct {
+		complete snapshot.Fact[bool]
+		groups   []string
+		want     bool
+	}{
+		"all groups":      {hidden, nil, true},
+		"a pattern":       {hidden, []string{"bill*"}, true},
+		"a name":          {hidden, []string{"billing"}, false},
+		"a complete list": {snapshot.KnownFact(true), nil, false},
+	} {
+		s := snapshotWith(func(s *snapshot.Snapshot) { s.Clusters[0].GroupsComplete = c.complete })
+		p := build(t, s, planner.Selection{Groups: c.groups}, nil)
+		hasCaveat := slices.ContainsFunc(p.Caveats, func(c plan.Caveat) bool { return c.Kind == plan.CaveatUnknownGroups })
+		if hasCaveat != c.want || hasCaveat && strings.Contains(p.Scope.Rule, "ACLs") {
+			t.Errorf("%s: caveats %+v, rule %q", name, p.Caveats, p.Scope.Rule)
 		}
 	}
 }

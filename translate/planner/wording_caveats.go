@@ -84,6 +84,11 @@ func unknownGroupsCaveat(ids []string) plan.Caveat {
 	return caveat(plan.CaveatUnknownGroups, groupSubjects(ids), "groups without checkpoints get no offsets (%s)", examples)
 }
 
+func (in *inputs) hiddenGroupsCaveat() plan.Caveat {
+	return caveat(plan.CaveatUnknownGroups, nil,
+		"groups may be missing, and would get no offsets: %s lists them all only to a principal with Describe on the cluster", in.from.Alias)
+}
+
 func (in *inputs) deletedGroupsCaveat(ids []string) plan.Caveat {
 	return caveat(plan.CaveatDeletedGroups, groupSubjects(ids),
 		"offsets of %s had been deleted or had expired on %s when it was last read. The plan has their earlier offsets, unverified. "+

@@ -26,7 +26,7 @@ func (p *drafter) describeScope() string {
 	if len(p.sel.Topics) > 0 {
 		rule += ", topics selected by --topic (" + strings.Join(p.sel.Topics, ", ") + ")"
 	}
-	if !p.from.GroupsComplete.OrZero() && p.from.ListGroupsError() == nil {
+	if !p.from.GroupsComplete.OrZero() && p.from.ListGroupsError() == nil && !p.mayLackHiddenGroups() { // that has a caveat
 		rule += "; groups on " + p.from.Alias + " that are hidden by ACLs are not included"
 	}
 	return rule
