@@ -36,7 +36,7 @@ func findFilteredGroups(f *flow.Flow) check.Problem {
 			continue
 		}
 		switch d := f.GroupFilterDecision(g.ID); {
-		case !d.IsExcluded():
+		case !d.IsExcluded(), isListedButExcluded(f, g.ID):
 			continue
 		case d.Excluded && d.Entry.Default:
 			byDefault = append(byDefault, g.ID)

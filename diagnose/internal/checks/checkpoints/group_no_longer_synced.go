@@ -32,23 +32,26 @@ func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
 	var ids []string
 	groups := f.Src.Groups().OrZero()
 	for i := range groups {
-		g := &groups[i]
-		isLeftBehind := func(o snapshot.CommittedOffset) bool {
-			row := f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)
-			return offsetbounds.HasConsumedPastTargetOffset(row) && !row.HasRunOnTarget()
-		}
-		if !f.GroupFilterDecision(g.ID).IsExcluded() {
-			continue
-		}
-		hasOldOffsets := slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) && !clues.IsSyncedByCompetingFlow(f, g.ID)
-		if (hasOldOffsets || residence.LivesOnSourceUnsynced(f, g.ID)) && !residence.HasFinishedMove(f, g.ID) {
-			ids = append(ids, g.ID)
+		if isStoppedByFilter(f, &groups[i]) {
+			ids = append(ids, groups[i].ID)
 		}
 	}
 	if len(ids) == 0 {
 		return nil
 	}
 	return stoppedGroups{excludedGroups{f, sorted.Set(ids)}}
+}
+
+func isStoppedByFilter(f *flow.Flow, g *snapshot.Group) bool {
+	if !f.GroupFilterDecision(g.ID).IsExcluded() {
+		return false
+	}
+	isLeftBehind := func(o snapshot.CommittedOffset) bool {
+		row := f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)
+		return offsetbounds.HasConsumedPastTargetOffset(row) && !row.HasRunOnTarget()
+	}
+	hasOldOffsets := slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) && !clues.IsSyncedByCompetingFlow(f, g.ID)
+	return (hasOldOffsets || residence.LivesOnSourceUnsynced(f, g.ID)) && !residence.HasFinishedMove(f, g.ID)
 }
 
 type stoppedGroups struct{ excluded excludedGroups }
