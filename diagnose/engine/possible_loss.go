@@ -21,6 +21,7 @@ func namePossibleLoss(model *flow.Model, r *finding.Report) {
 	addToSummary(&r.Summary, describeUncommitted(r.Groups),
 		"the cutover command sets such offsets; without one, auto.offset.reset=earliest skips nothing")
 	addToSummary(&r.Summary, describeFormerTopics(model, r.Groups), "delete those offsets on the target")
+	addToSummary(&r.Summary, describeExcludedBacklogs(model, r.Groups), "they come again only if their input is consumed again")
 	addToSummary(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
 }
 
@@ -85,6 +86,24 @@ func describeFormerTopics(model *flow.Model, groups []finding.GroupOutcome) stri
 		return ""
 	}
 	return "only the target has offsets for " + flow.JoinTruncated(readers, 3) + ", which skip records if the group still reads there"
+}
+
+// describeExcludedBacklogs names the backlogs in excluded repartition topics whose age is unknown. The others are safe, or have a finding.
+func describeExcludedBacklogs(model *flow.Model, groups []finding.GroupOutcome) string {
+	var topics []string
+	records := finding.CountBetween(0, 0)
+	for _, f := range model.Flows {
+		for _, g := range groups {
+			if backlog := outcome.ExcludedBacklogOf(f, g.Group); g.Flow == f.Name() && backlog.Fate == outcome.BacklogMayBeLost {
+				topics = append(topics, backlog.Topics...)
+				records.Add(backlog.Records())
+			}
+		}
+	}
+	if len(topics) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("a failover may lose %s in %s", records.WithNoun("unconsumed record"), flow.JoinTruncated(sorted.Set(topics), 3))
 }
 
 // describeEmptyWithoutOffset gives the condition of "0 skipped". MirrorMaker 2 has no offset to translate in an empty

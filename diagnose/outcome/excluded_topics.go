@@ -14,16 +14,26 @@ import (
 // LacksTopic reports whether the group consumes the partition's topic, and the topic filter keeps that off the target.
 // It is false where the exclusion costs the group nothing.
 func LacksTopic(row flow.GroupPartition) bool {
+	if !isKeptOffTarget(row) {
+		return false
+	}
+	if kafka.IsRepartitionTopic(row.Topic, row.Group) { // Kafka Streams creates it again, so only its backlog is at stake
+		backlog := ExcludedBacklogOf(row.Flow, row.Group)
+		return backlog.Fate == BacklogExceedsReplay && slices.Contains(backlog.Topics, row.Topic)
+	}
+	return true
+}
+
+// isKeptOffTarget reports whether the group would need the partition after a failover, and the topic filter excludes it.
+func isKeptOffTarget(row flow.GroupPartition) bool {
 	f := row.Flow
 	if row.Part < 0 || !residence.IsTopicExcludedOnPurpose(row) || row.GroupFilterDecision().IsExcluded() {
 		return false
 	}
 	isConsumed := row.SourceOffset().ValueOr(-1) >= 0 && !row.SourcePartition().Absent() && !isUnsubscribed(row)
 	hasLeft := row.IsIdleOnSource() && (row.ActiveOnTarget() || f.IsRecordedOnTarget(row.Group))
-	// Kafka Streams creates its repartition topics again, and refills them from its input.
-	isRebuilt := kafka.IsRepartitionTopic(row.Topic, row.Group) || f.IsKafkaOrMM2InternalTopic(row.Topic)
 	comesFromTarget := syncsNoOffsets(f) || activity.MayBeReplicatedBack(f, row.Topic)
-	return isConsumed && !hasLeft && !isRebuilt && !comesFromTarget
+	return isConsumed && !hasLeft && !f.IsKafkaOrMM2InternalTopic(row.Topic) && !comesFromTarget
 }
 
 // LackingTopics returns the sorted topics of a group for which LacksTopic holds.

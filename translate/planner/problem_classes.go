@@ -25,6 +25,7 @@ func (unreplicatedTopics) class() class        { return class{codes.Untranslatab
 func (topicsOfFilteredGroups) class() class    { return class{codes.Untranslatable, slugs.NotCovered} }
 func (unconsumedTopics) class() class          { return class{codes.Untranslatable, slugs.NotCovered} }
 func (groupInUnreplicatedTopics) class() class { return class{codes.Untranslatable, slugs.NotCovered} }
+func (omittedBacklog) class() class            { return class{codes.Untranslatable, slugs.NotCovered} }
 func (groupOutOfScope) class() class           { return class{codes.Untranslatable, slugs.NotCovered} }
 func (unlistedGroups) class() class            { return class{codes.ClusterUnreachable, slugs.GroupsNotListed} }
 func (nothingSaved) class() class              { return class{codes.Untranslatable, slugs.NothingRemembered} }

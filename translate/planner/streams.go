@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -11,6 +12,7 @@ import (
 func (p *drafter) reportStreamsState() {
 	byKeepsNames := map[bool][]string{}
 	for _, g := range p.draft.groups {
+		p.reportOmittedBacklog(g.group.Group)
 		g.isStreams = g.group.Type == string(kafka.TypeStreams) || slices.ContainsFunc(g.rows, (*rowDraft).hasStreamTime)
 		if g.isStreams {
 			keepsNames := p.keepsTopicNames(g)
@@ -23,6 +25,23 @@ func (p *drafter) reportStreamsState() {
 		if ids := byKeepsNames[keepsNames]; len(ids) > 0 {
 			p.draft.addCaveat(p.streamsStateCaveat(ids, keepsNames))
 		}
+	}
+}
+
+// omittedBacklog is the problem that a group lags in repartition topics that are not replicated. The plan's offsets in its input
+// are past the records from which that backlog came.
+type omittedBacklog struct {
+	group string
+	flow.RepartitionBacklog
+}
+
+func (p *drafter) reportOmittedBacklog(group string) {
+	if p.sel.SourceLost || len(p.dropped) == 0 {
+		return
+	}
+	isOmitted := func(topic string) bool { return slices.Contains(p.dropped[topic], group) }
+	if backlog := p.from.RepartitionBacklogOf(group, isOmitted); backlog.BeyondMarkers > 0 {
+		p.draft.warn(omittedBacklog{group, backlog})
 	}
 }
 

@@ -199,6 +199,13 @@ func (g groupInUnreplicatedTopics) describe(d *Draft) message {
 	return message{reason: reason, fix: fix}
 }
 
+func (o omittedBacklog) describe(d *Draft) message {
+	reason := fmt.Sprintf("group %s has a lag of %s in %s, which is not replicated. It has committed their input, so those records may be lost on %s",
+		o.group, count(int(o.Offsets), "offset"), abbreviatedList(o.Topics), d.to.Alias)
+	fix := advise("let the application consume its repartition topics to their end on %s, and plan again", d.from.Alias)
+	return message{reason: reason, fix: fix}
+}
+
 func (g groupOutOfScope) describe(d *Draft) message {
 	reason := fmt.Sprintf("--group %s: no offsets are translated; not in scope: %s", g.pattern, d.describeExclusion(g.exclusion))
 	fix := advise("check the name: diagnose -v, with the same input, lists the groups and their topics")

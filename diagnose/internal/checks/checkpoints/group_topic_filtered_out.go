@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -46,7 +47,8 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 		excluded = slices.DeleteFunc(excluded, func(topic string) bool { return !isReplicated(f, topic) })
 	}
 	if isAskedAbout := f.SelectedByFlag.Groups && !f.Model.IsForMove; isPartial && isAskedAbout && len(excluded) == 0 {
-		excluded = outcome.LackingTopics(f, s.Group)
+		hasOwnFinding := func(topic string) bool { return kafka.IsRepartitionTopic(topic, s.Group) } // MM2D-121
+		excluded = slices.DeleteFunc(outcome.LackingTopics(f, s.Group), hasOwnFinding)
 	}
 	if len(excluded) == 0 {
 		return nil
