@@ -94,6 +94,7 @@ type cluster struct {
 	clusterOperations  *wire.ACLOperations // nil if the broker does not report them
 	contactFailed      bool
 	absent             map[string]bool // internal topics that the broker reported as nonexistent when the collector connected
+	groupsToDate       []string        // source groups whose commit times are needed
 	listed             *groupListing   // prefetched ListGroups result; used once
 }
 
@@ -152,6 +153,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	})
 	c.eachFlow(s.UnselectedFlows, func(f *snapshot.Flow) { c.readSyncsOfReturnedTopics(ctx, f) })
 	c.chooseTopics(flows)
+	c.dateUnmatchedOffsets(flows)
 	var background sync.WaitGroup // commit times take three round trips but can be read in any order, so they are read in the background
 	background.Go(func() {
 		c.eachCluster(func(cl *cluster) {

@@ -163,12 +163,13 @@ func groupsCheckpointedOn(target *cluster, flowLists ...[]snapshot.Flow) map[str
 	return groups
 }
 
-// addTimedGroups adds those of Request.TimedGroups that have offsets on the cluster.
+// addTimedGroups adds those of Request.TimedGroups and groupsToDate that have offsets on the cluster.
 func (c *collector) addTimedGroups(cl *cluster, into map[string]*snapshot.Group) {
-	if c.TimedGroups == nil {
-		return
+	wanted := slices.Clone(cl.groupsToDate)
+	if c.TimedGroups != nil {
+		wanted = append(wanted, c.TimedGroups(cl.Alias)...)
 	}
-	wanted := slices.Sorted(slices.Values(c.TimedGroups(cl.Alias)))
+	slices.Sort(wanted)
 	groups := cl.targetGroups()
 	if !cl.isTarget {
 		groups = cl.out.Groups.OrZero()
