@@ -30,12 +30,14 @@ func isTooEarlyForFollow(c *check.Check, s *flow.CheckSubject) bool {
 
 // groupsWithUnjudgedTopics lists the groups with topics that their outcome does not cover: leftovers, or all their topics.
 func groupsWithUnjudgedTopics(f *flow.Flow, rows []assessedPartition) (lists []finding.SkippedGroups) {
-	var withLeftovers, lacking []string
+	var withLeftovers, undated, lacking []string
 	isJudged := map[string]bool{}
 	for i := range rows {
 		switch row := rows[i].partition; {
 		case rows[i].result.Outcome != finding.OutcomeExcluded:
 			isJudged[row.Group] = true
+		case outcome.IsUndatedWithoutOffset(row):
+			undated = append(undated, row.Group)
 		case outcome.LeftoverOf(row) == outcome.Unsubscribed:
 			withLeftovers = append(withLeftovers, row.Group)
 		case outcome.LacksTopic(row):
@@ -43,6 +45,10 @@ func groupsWithUnjudgedTopics(f *flow.Flow, rows []assessedPartition) (lists []f
 		}
 	}
 	lacking = slices.DeleteFunc(lacking, func(group string) bool { return isJudged[group] })
+	withLeftovers = slices.DeleteFunc(withLeftovers, func(group string) bool { return slices.Contains(undated, group) })
+	lists = selection.AppendSkipped(lists, f, undated, finding.SkippedGroups{
+		Reason: "offsets of unknown age in unsubscribed topics are missing on " + f.Target + "; if a stopped service needs them, use --topic",
+	})
 	lists = selection.AppendSkipped(lists, f, withLeftovers,
 		finding.SkippedGroups{Reason: "only leftover offsets, in topics that the members do not subscribe to"})
 	return selection.AppendSkipped(lists, f, lacking,

@@ -59,7 +59,44 @@ func isUnsubscribed(row flow.GroupPartition) bool {
 	isAskedFor := f.SelectedByFlag.Topics || flow.AnyMatch(f.Model.ExpectedTopics, row.Topic)
 	isSubscribed := func(o snapshot.CommittedOffset) bool { return slices.Contains(group.Subscriptions, o.Topic) }
 	isStable := group.State.OrZero() == kafka.StateStable
-	return isStable && !isAskedFor && !isSeenToCommit(row) && slices.ContainsFunc(group.Offsets.OrZero(), isSubscribed)
+	isInUse := isSeenToCommit(row) || isCommittedRecently(row)
+	return isStable && !isAskedFor && !isInUse && slices.ContainsFunc(group.Offsets.OrZero(), isSubscribed)
+}
+
+// recentCommitMs covers a nightly job, with a margin.
+const recentCommitMs = 26 * 60 * 60 * 1000
+
+// isCommittedRecently allows for services that share a group ID and read different topics. While one is down, the group does
+// not subscribe to its topic, but it will resume from the offset.
+//
+// Checkpoints and offset syncs do not date a commit, since a new or restarted MirrorMaker 2 writes them for old ones too.
+func isCommittedRecently(row flow.GroupPartition) bool {
+	earliest, log := sourceCommitTime(row), row.SourcePartition().OrZero()
+	if hasPassedFirstRecord := row.SourceOffset().OrZero() > log.Start.ValueOr(flow.UnboundedOffset); earliest == 0 && hasPassedFirstRecord {
+		earliest = row.Flow.Model.WriteTime(log.FirstRecordTime.OrZero())
+	}
+	return earliest > 0 && row.Flow.Model.SnapshotStartMs-earliest < recentCommitMs
+}
+
+// sourceCommitTime returns 0 if the time (ms) is unknown. A source that is also a target has its times in the earlier of its
+// two lists of groups.
+func sourceCommitTime(row flow.GroupPartition) int64 {
+	source := row.Flow.Src
+	commit, earlier := source.CommittedOffset(row.Group, row.Topic, row.Part).OrZero(), source.GroupsBeforeCheckpoints.OrZero()
+	i, isFound := slices.BinarySearchFunc(earlier, row.Group, func(g snapshot.Group, id string) int { return cmp.Compare(g.ID, id) })
+	if commit.Time > 0 || !isFound {
+		return commit.Time
+	}
+	if same := flow.FindCommit(&earlier[i], row.Topic, row.Part); same != nil {
+		return same.Time
+	}
+	return 0
+}
+
+// IsUndatedWithoutOffset reports whether an unsubscribed offset is missing on the target, and only presumed to be out of use.
+func IsUndatedWithoutOffset(row flow.GroupPartition) bool {
+	hasBacklog := row.SourceOffset().OrZero() < row.SourcePartition().OrZero().End.OrZero()
+	return LeftoverOf(row) == Unsubscribed && sourceCommitTime(row) == 0 && row.TargetOffset().Absent() && hasBacklog
 }
 
 // isSeenToCommit allows for members that commit in a topic to which they do not subscribe, which Kafka permits.
