@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
 )
 
 // staleOffsets returns the partitions in which a group has no commit on the source, and a target offset that may skip records.
@@ -26,10 +27,14 @@ func staleOffsets(f *flow.Flow) (stale []outcome.Uncommitted) {
 
 // buildStaleRows writes the result of each of staleOffsets to the first elements of into.
 func (e *engine) buildStaleRows(f *flow.Flow, into []finding.PartitionResult) (rows []assessedPartition) {
-	causes := map[string]*candidate{}
+	causes, doubts := map[string]*candidate{}, map[string]*candidate{}
 	for _, c := range e.candidates {
-		if c.subject.Flow == f && c.finding.Code == codes.WouldSkipRecords && c.finding.Kind == accuracy.KindWithoutCommit {
+		switch {
+		case c.subject.Flow != f || c.finding.Code != codes.WouldSkipRecords:
+		case c.finding.Kind == accuracy.KindWithoutCommit:
 			causes[c.subject.Group] = c.rootCause()
+		case c.finding.Kind == accuracy.KindMayHaveExpired:
+			doubts[c.subject.Group] = c.rootCause()
 		}
 	}
 	usual := map[string]string{"exact": notCompared}
@@ -40,6 +45,8 @@ func (e *engine) buildStaleRows(f *flow.Flow, into []finding.PartitionResult) (r
 		switch cause := causes[row.Group]; {
 		case decision.IsFault() && cause != nil:
 			attachCause(row, a, cause)
+		case stale.Effect == uncommitted.SkipsUnlessExpired && doubts[row.Group] != nil:
+			attachCause(row, a, doubts[row.Group])
 		case a.Status == outcome.StatusUnknown:
 			e.recordUnknownRow(f, stale.Row, a)
 		}
@@ -50,7 +57,8 @@ func (e *engine) buildStaleRows(f *flow.Flow, into []finding.PartitionResult) (r
 }
 
 func isUnknownWithoutRecords(row assessedPartition) bool {
-	return row.result.Outcome == finding.OutcomeUnknown && awaitsRecordComparison(row)
+	hasFinding := row.result.Disposition != finding.DispositionUnknown // no record shows whether a commit has expired
+	return row.result.Outcome == finding.OutcomeUnknown && !hasFinding && awaitsRecordComparison(row)
 }
 
 // addStaleToStages keeps the accuracy stage from passing while an offset is in doubt.

@@ -3,12 +3,14 @@ package outcome
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
@@ -47,6 +49,11 @@ func (u Uncommitted) Decide() Decision {
 			with(finding.OutcomeUnknown, resume)
 	}
 	resume.Why += ", which may skip " + resume.Skipped.WithNoun("record")
+	if u.Effect == uncommitted.SkipsUnlessExpired {
+		resume.Why += ", unless it consumed them and its commit has expired"
+		return Decision{Assessment: unknownAt(finding.StageAccuracy, "committed.source", snapshot.Undetermined(resume.Why)), row: row}.
+			with(finding.OutcomeUnknown, resume)
+	}
 	if offsetbounds.RecordComparison(row) == nil {
 		resume.Why += "; use --records to find out"
 	}
@@ -133,8 +140,24 @@ func startWithoutCommit(row flow.GroupPartition, onSource snapshot.Partition) un
 	if p.Source != nil && p.Start().Effect == uncommitted.MaySkip {
 		passed := offsetbounds.Of(row, p.Source.Start).SkippedIfResumedAt(p.Offset)
 		p.Passed = &loss.Count{Min: passed.Min, Max: *passed.Max}
+		isFromDrill := residence.TargetAuthor(row).Is(committer.Consumer)
+		p.MayHaveExpired = !isFromDrill && expiryOf(row, onSource).IsPossible()
 	}
 	return p.Start()
+}
+
+func expiryOf(row flow.GroupPartition, onSource snapshot.Partition) uncommitted.Expiry {
+	f, group := row.Flow, row.Flow.Src.Group(row.Group)
+	kind, _ := group.EffectiveType()
+	expiry := uncommitted.Expiry{
+		IsSubscribed:    slices.Contains(group.Subscriptions, row.Topic),
+		ExpiresAsAWhole: kind == kafka.TypeClassic && group.ProtocolType != "",
+		RetentionMs:     f.Model.BrokerConfigInt(f.Src, "offsets.retention.minutes").OrZero() * time.Minute.Milliseconds(),
+	}
+	if written := f.Model.WriteTime(onSource.FirstRecordTime.OrZero()); written > 0 {
+		expiry.OldestRecordAgeMs = max(1, f.Model.SnapshotEndMs-written)
+	}
+	return expiry
 }
 
 // logOf returns nil if the log start or end offset is unknown.

@@ -72,7 +72,7 @@ func (f *Follower) evaluateStaleOffsets(ctx context.Context, groups []*group, no
 	for i, x := range requests {
 		g := f.groups[x.Group]
 		if at, hasOffset := findCommitted(g.target, x.To.Topic, x.To.Partition); hasOffset {
-			g.status.worsen(staleOffsetStatus(g.targetID, g.target[at], x.Offset, &answers[i]))
+			g.status.worsen(staleOffsetStatus(g, g.target[at], x.Offset, &answers[i]))
 			g.scheduleRetry(now)
 		}
 	}
@@ -109,8 +109,9 @@ func (f *Follower) atSourceLogStarts(ctx context.Context, groups []*group) (stan
 }
 
 // staleOffsetStatus takes a commit on the target, and the translation a of the source's log start offset.
-func staleOffsetStatus(group string, commit wire.CommittedOffset, sourceStart int64, a *planner.TranslationResult) GroupStatus {
+func staleOffsetStatus(g *group, commit wire.CommittedOffset, sourceStart int64, a *planner.TranslationResult) GroupStatus {
 	p := uncommitted.Partition{Offset: commit.Offset, Target: proof.Range{End: commit.Offset}}
+	p.MayHaveExpired = uncommitted.Expiry{IsSubscribed: len(g.onSource.subscriptions) > 0}.IsPossible()
 	if a.Target != nil {
 		p.Target = proof.Range{Start: a.Target.Start, End: a.Target.End}
 	}
@@ -132,7 +133,7 @@ func staleOffsetStatus(group string, commit wire.CommittedOffset, sourceStart in
 	because := fmt.Sprintf("%s-%d is at offset %d, but the group has no offset for it on the source: a failover %s skip the earlier records",
 		commit.Topic, commit.Partition, commit.Offset, verb)
 	fix := fmt.Sprintf("if they must be consumed, %s; or run on the target: kafka-consumer-groups.sh --delete-offsets --group %s --topic %s:%d",
-		manualRewindHint, finding.ShellQuote(group), commit.Topic, commit.Partition)
+		manualRewindHint, finding.ShellQuote(g.targetID), commit.Topic, commit.Partition)
 	return GroupStatus{StateWouldSkipRecords, codes.PlanWouldSkip, because, fix}
 }
 

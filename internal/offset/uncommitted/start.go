@@ -1,6 +1,6 @@
 // Package uncommitted decides what a failover means in a partition that a group reads, and in which it is known to have no
-// commit on the source. The group has then consumed nothing there, so it needs every record from the source's log start offset
-// on. An offset that it has on the target is no progress: it is left from before the group was deleted, or from a drill.
+// commit on the source. The group may then need every record from the source's log start offset on. An offset that it has on
+// the target is left from before the group was deleted, or from a drill. It is progress only if the commit has expired.
 //
 // Callers establish that the commit is absent, not just unknown, and that the group does not live on the target.
 package uncommitted
@@ -49,6 +49,8 @@ type Partition struct {
 	// Passed counts the target's records between the translation of the source's log start offset and Offset. It is nil if
 	// nothing was translated. Records before that translation do not count, since the group would not get them on the source.
 	Passed *loss.Count
+	// MayHaveExpired is set if Offset may be the translation of a commit that has expired; see Expiry.
+	MayHaveExpired bool
 }
 
 // Effect is what a group's offset on the target does.
@@ -62,6 +64,8 @@ const (
 	// BeyondLogEnd means that auto.offset.reset decides until the log reaches the offset, which then skips records.
 	BeyondLogEnd
 	MaySkip
+	// SkipsUnlessExpired means that the offset passes records, which the group has consumed if its commit has expired.
+	SkipsUnlessExpired
 	Skips
 )
 
@@ -96,9 +100,12 @@ func (p Partition) Start() Start {
 		skipped = loss.Count{Min: min(skipped.Max, p.Passed.Min), Max: min(skipped.Max, p.Passed.Max)}
 	}
 	start := Start{Effect: SkipsNothing, Skipped: skipped, Replayed: loss.Count{Max: p.Target.End - p.Offset}}
-	if skipped.Min > 0 {
+	switch {
+	case skipped.Min > 0 && p.MayHaveExpired:
+		start.Effect, start.Skipped.Min = SkipsUnlessExpired, 0
+	case skipped.Min > 0:
 		start.Effect = Skips
-	} else if skipped.Max > 0 {
+	case skipped.Max > 0:
 		start.Effect = MaySkip
 	}
 	return start

@@ -12,7 +12,7 @@ import (
 
 var Checks = []check.Check{
 	negativeLag, untranslated, extrapolated, tooManyDuplicates, wouldSkipRecords, retention, recreatedTopic,
-	replicationLoop, unseenLoop, keepsLess, acceptsLess, replacesTimestamps, offsetWithoutCommit,
+	replicationLoop, unseenLoop, keepsLess, acceptsLess, replacesTimestamps, offsetWithoutCommit, offsetOfExpiredCommit,
 }
 
 // kindCommitOnly is the Kind of a finding about a wrong committed offset on the target that did not come from the
