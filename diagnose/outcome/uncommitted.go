@@ -3,7 +3,6 @@ package outcome
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -141,23 +140,9 @@ func startWithoutCommit(row flow.GroupPartition, onSource snapshot.Partition) un
 		passed := offsetbounds.Of(row, p.Source.Start).SkippedIfResumedAt(p.Offset)
 		p.Passed = &loss.Count{Min: passed.Min, Max: *passed.Max}
 		isFromDrill := residence.TargetAuthor(row).Is(committer.Consumer)
-		p.MayHaveExpired = !isFromDrill && expiryOf(row, onSource).IsPossible()
+		p.MayHaveExpired = !isFromDrill && offsetbounds.MayHaveExpired(row.Flow, row.Group, kafka.TopicPartition{Topic: row.Topic, Partition: row.Part})
 	}
 	return p.Start()
-}
-
-func expiryOf(row flow.GroupPartition, onSource snapshot.Partition) uncommitted.Expiry {
-	f, group := row.Flow, row.Flow.Src.Group(row.Group)
-	kind, _ := group.EffectiveType()
-	expiry := uncommitted.Expiry{
-		IsSubscribed:    slices.Contains(group.Subscriptions, row.Topic),
-		ExpiresAsAWhole: kind == kafka.TypeClassic && group.ProtocolType != "",
-		RetentionMs:     f.Model.BrokerConfigInt(f.Src, "offsets.retention.minutes").OrZero() * time.Minute.Milliseconds(),
-	}
-	if written := f.Model.WriteTime(onSource.FirstRecordTime.OrZero()); written > 0 {
-		expiry.OldestRecordAgeMs = max(1, f.Model.SnapshotEndMs-written)
-	}
-	return expiry
 }
 
 // logOf returns nil if the log start or end offset is unknown.

@@ -54,6 +54,7 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 
 	fillRow(x.row, c)
 	x.countReplay()
+	d.doubtCurrentSkips(x)
 	d.countAbsent(x, t, c)
 	x.problem = d.acceptOffset(x, c)
 }

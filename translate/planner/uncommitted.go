@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -133,6 +134,22 @@ func logOf(c *flow.Cluster, tp kafka.TopicPartition) *proof.Range {
 		return nil
 	}
 	return &proof.Range{Start: log.Start.OrZero(), End: log.End.OrZero()}
+}
+
+// mayHaveExpired reports whether a row without a commit may have an offset on the target that is right, since the group has
+// consumed up to there under a commit that has expired.
+func (d *Draft) mayHaveExpired(x *rowDraft) bool {
+	if !x.isUncommitted || d.sel.SourceLost || x.owner.hadMembersOnTarget() {
+		return false
+	}
+	return offsetbounds.MayHaveExpired(d.flow, x.groupID(), x.row.SourcePartition())
+}
+
+// doubtCurrentSkips leaves only an upper bound of what the group's present offset skips, if its commit may have expired.
+func (d *Draft) doubtCurrentSkips(x *rowDraft) {
+	if now := x.row.CurrentImpact; now != nil && now.Skipped > 0 && d.mayHaveExpired(x) {
+		now.IsExact = false
+	}
 }
 
 // countReplay counts the old records that a group gets in a partition without a commit as possible duplicates.

@@ -211,7 +211,10 @@ func (w wouldRewind) describe(d *Draft) message {
 	r, current := w.row, w.row.CurrentCommit.Offset
 	reason := fmt.Sprintf("the plan would rewind group %s in %s from offset %d to %d. The group would then consume %s that it "+
 		"may have processed already", w.owner.group.TargetGroup, r.TargetPartition(), current, *r.TargetOffset, w.recordsBetween())
-	if w.isUncommitted {
+	if d.mayHaveExpired(w.rowDraft) {
+		reason += fmt.Sprintf(". It has no commit in this partition on %s. If that has expired, and was not deleted, the current offset is right",
+			d.from.Alias)
+	} else if w.isUncommitted {
 		reason += fmt.Sprintf(". It has no commit in this partition on %s, as after it was deleted there", d.from.Alias)
 	}
 	if current > r.TargetLogEnd {
