@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
@@ -47,6 +48,11 @@ func (u Uncommitted) Decide() Decision {
 			with(finding.OutcomeUnknown, resume)
 	}
 	resume.Why += ", which may skip " + resume.Skipped.WithNoun("record")
+	if u.Effect == uncommitted.SkipsUnlessExpired {
+		resume.Why += ", unless it consumed them and its commit has expired"
+		return Decision{Assessment: unknownAt(finding.StageAccuracy, "committed.source", snapshot.Undetermined(resume.Why)), row: row}.
+			with(finding.OutcomeUnknown, resume)
+	}
 	if offsetbounds.RecordComparison(row) == nil {
 		resume.Why += "; use --records to find out"
 	}
@@ -133,6 +139,8 @@ func startWithoutCommit(row flow.GroupPartition, onSource snapshot.Partition) un
 	if p.Source != nil && p.Start().Effect == uncommitted.MaySkip {
 		passed := offsetbounds.Of(row, p.Source.Start).SkippedIfResumedAt(p.Offset)
 		p.Passed = &loss.Count{Min: passed.Min, Max: *passed.Max}
+		isFromDrill := residence.TargetAuthor(row).Is(committer.Consumer)
+		p.MayHaveExpired = !isFromDrill && offsetbounds.MayHaveExpired(row.Flow, row.Group, kafka.TopicPartition{Topic: row.Topic, Partition: row.Part})
 	}
 	return p.Start()
 }

@@ -26,7 +26,7 @@ func (p *drafter) describeScope() string {
 	if len(p.sel.Topics) > 0 {
 		rule += ", topics selected by --topic (" + strings.Join(p.sel.Topics, ", ") + ")"
 	}
-	if !p.from.GroupsComplete.OrZero() && p.from.ListGroupsError() == nil {
+	if !p.from.GroupsComplete.OrZero() && p.from.ListGroupsError() == nil && !p.mayLackHiddenGroups() { // that has a caveat
 		rule += "; groups on " + p.from.Alias + " that are hidden by ACLs are not included"
 	}
 	return rule
@@ -196,6 +196,13 @@ func (g groupInUnreplicatedTopics) describe(d *Draft) message {
 	reason := fmt.Sprintf("the offsets of group %s in %s are not translated, because %s",
 		g.pattern, abbreviatedList(g.topics), d.whyNotReplicated(g.first))
 	fix := d.adviseOnUnreplicated(g.first.topic)
+	return message{reason: reason, fix: fix}
+}
+
+func (o omittedBacklog) describe(d *Draft) message {
+	reason := fmt.Sprintf("group %s has a lag of %s in %s, which is not replicated. It has committed their input, so those records may be lost on %s",
+		o.group, count(int(o.Offsets), "offset"), abbreviatedList(o.Topics), d.to.Alias)
+	fix := advise("let the application consume its repartition topics to their end on %s, and plan again", d.from.Alias)
 	return message{reason: reason, fix: fix}
 }
 
