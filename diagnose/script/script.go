@@ -45,6 +45,9 @@ func render(path, purpose string, fix *finding.Fix) rendering {
 		Closing:  "Run mm2doctor again to verify the result.",
 		FilesDir: FilesPath(name),
 	}
+	if fix.NextCommand != "" {
+		forward.Closing, forward.NextCommand = "The script has finished.", fix.NextCommand
+	}
 	if fix.Afterwards != "" {
 		forward.Reminders = []string{fix.Afterwards}
 	}

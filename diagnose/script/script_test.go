@@ -286,3 +286,26 @@ func TestScriptAsksAfterACommandThatSettlesADoubt(t *testing.T) {
 	run(t, "fix.sh", "yes\nno\n", "Go on only if it is so.", "look\n")
 	run(t, "fix.sh", "done\nyes\n", "DONE", "look\nchange\n")
 }
+
+func TestUnreachableWorkerIsNamed(t *testing.T) {
+	unchanged := shell.Expect{Goal: "nothing has changed", Test: "curl -fsS url", Failure: "it has changed"}
+	writeFix(t, stepOf("set", shell.Sequence{unchanged, logLine("set")}, nil))
+	t.Setenv("STUBS", `curl() { echo "curl: (7) Failed to connect" >&2; return 7; }`)
+	if out := run(t, "fix.sh", "", "STOPPED  the Connect worker does not answer", ""); strings.Contains(out, "it has changed") {
+		t.Error(out)
+	}
+	t.Setenv("STUBS", `curl() { echo "curl: (22) The requested URL returned error: 404" >&2; return 22; }`)
+	run(t, "fix.sh", "", "STOPPED  it has changed", "")
+}
+
+func TestScriptEndsWithTheNextCommandOnOneLine(t *testing.T) {
+	fix := writeFix(t, stepOf("set", logLine("set"), nil))
+	fix.NextCommand = `mm2doctor cutover status source.json checkpoint.json heartbeat.json --connect-url "${CONNECT_URL:?}"`
+	fix.Reminders = []string{"Edit the file."}
+	if err := Write("fix.sh", fix.Text, fix); err != nil {
+		t.Fatal(err)
+	}
+	if out := run(t, "fix.sh", "", "DONE", "set\n"); !strings.HasSuffix(out, "Next, run this:\n"+fix.NextCommand+"\n") {
+		t.Error(out)
+	}
+}

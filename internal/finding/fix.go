@@ -27,6 +27,8 @@ type Fix struct {
 	NewInput string `json:"-"`
 	// Afterwards says how to show the change to mm2doctor's services once the steps are done.
 	Afterwards string `json:"-"`
+	// NextCommand is the command line of mm2doctor that sees the result, and shows what is left. It may be empty.
+	NextCommand string `json:"-"`
 	// Reminders say what else is left to do then.
 	Reminders []string `json:"-"`
 	// Options are those that Text advises for the command that is running.

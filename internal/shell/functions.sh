@@ -4,8 +4,16 @@ current_step='' is_undoing='' lacking='' unresolved=''
 
 say() { printf '   %s\n' "$@"; }
 
+# Before the first step, a check that got no answer has found nothing, so its message would mislead.
 stop() {
-  printf 'STOPPED  %s\n' "$1" >&2
+  local silent='the Connect worker does not answer; start it or correct its URL, and run this script again'
+  if [ ! -e "$fix_files/no-answer" ]; then
+    printf 'STOPPED  %s\n' "$1" >&2
+  elif [ -z "$current_step" ]; then
+    printf 'STOPPED  %s\n' "$silent" >&2
+  else
+    printf 'STOPPED  %s\n         %s\n' "$1" "Likely cause: $silent." >&2
+  fi
   echo '         Finished steps are skipped when you run this script again.' >&2
   if [ -n "$current_step" ] && is_done 1 && [ -z "$is_undoing" ]; then
     echo "         If step N was reverted, delete $fix_files/step-N.done to repeat it." >&2
@@ -56,6 +64,7 @@ need_admin_file() {
 need_files() {
   local name
   [ -d "$fix_files" ] || stop "$fix_files is missing; keep it beside this script"
+  rm -f -- "$fix_files/no-answer"
   for name in "$@"; do
     [[ -r $fix_files/$name && -s $fix_files/$name ]] || stop "$fix_files/$name is missing or empty; write the script again"
   done
@@ -64,16 +73,18 @@ need_files() {
 read_file() { cat -- "$fix_files/$1"; }
 
 # retry_curl ARGUMENT... repeats a request for two minutes while Connect answers 409, as it does during a rebalance,
-# or 500 or 503, as when its leader has left.
+# or 500 or 503, as when its leader has left. It often runs in a subshell, so a file notes that the worker was unreachable.
 retry_curl() {
   local body='' error end=$((SECONDS + 120)) attempt
   [[ " $* " != *' -d @- '* ]] || body=$(cat)
+  [ ! -e "$fix_files/no-answer" ] || rm -f -- "$fix_files/no-answer"
   for ((attempt = 1; attempt <= 60 && SECONDS < end; attempt++)); do
     { error=$(printf %s "$body" | curl "$@" 2>&1 >&3); } 3>&1 && return 0
     [[ $error =~ error:\ (409|500|503) ]] || break
     [ "$attempt" -gt 1 ] || say "Connect answered ${BASH_REMATCH[1]}, and may be rebalancing; trying again" >&2
     sleep 2
   done
+  [[ ! $error =~ curl:\ \((6|7|28)\) ]] || : >"$fix_files/no-answer"
   [ -z "$error" ] || printf '%s\n' "$error" >&2
   return 1
 }

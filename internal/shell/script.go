@@ -30,6 +30,8 @@ type Script struct {
 	Closing string   // printed after the last step
 	// Reminders are paragraphs that are printed after Closing.
 	Reminders []string
+	// NextCommand is printed last, and on one line so that it can be copied.
+	NextCommand string
 	// FilesDir is the name of the directory beside the script that holds its data and its progress.
 	FilesDir string
 	IsUndo   bool // it runs only the steps that another script with the same FilesDir has begun
@@ -77,6 +79,9 @@ func (s Script) Render() (text string, files map[string]string) {
 	main := slices.Concat(start, w.needs.lines(), checks, calls, []string{"finish " + quoteText(s.Closing)})
 	if len(s.Reminders) > 0 {
 		main = append(main, `printf '%s\n' `+quoteTexts(wrapParagraphs(s.Reminders, screenWidth)))
+	}
+	if s.NextCommand != "" {
+		main = append(main, `printf '%s\n' 'Next, run this:' `+Quote(s.NextCommand))
 	}
 	_, common, _ := strings.Cut(commonFunctions, "\n\n")
 	sections := slices.Concat([]string{s.header(), function("main", main)}, definitions, w.functions,
