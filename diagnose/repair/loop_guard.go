@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
@@ -90,9 +91,14 @@ func (s awaitFiltersStep) plan(m *flowModel) (a action) {
 
 func (awaitFiltersStep) apply(*flowModel) {}
 
+// untilTurnaround says how long an exclusion must last. The end of the other flow is not enough: without new start offsets, the
+// records that it has brought would be replicated back.
+const untilTurnaround = "until a later fix of mm2doctor removes it"
+
 // loopWarning is the warning of a step by which f leaves topics to the opposite flow.
 func loopWarning(f *flow.Flow) string {
-	return "Reverting this starts an endless loop. Keep it in " + sourceOfTruth(f) + "."
+	return fmt.Sprintf("While %s replicates these topics, reverting this starts an endless loop. Keep it in %s %s.",
+		loops.OppositeName(f), sourceOfTruth(f), untilTurnaround)
 }
 
 // sourceOfTruth names the place from which the flow's settings may be applied again.
@@ -111,10 +117,11 @@ func (r *ReturnFlow) confirmLastingExclusion(steps []finding.FixStep) {
 	if len(topics) == 0 || len(r.Missing) == 0 || next < 0 {
 		return
 	}
-	danger := fmt.Sprintf("If %s ever replicates %s again, records loop without end.", r.Opposite.Name(), flow.JoinTruncated(topics, 3))
+	danger := fmt.Sprintf("If %s replicates %s again while %s does, records loop without end.",
+		r.Opposite.Name(), flow.JoinTruncated(topics, 3), r.Flow.Name())
 	if len(r.Looping) == 0 { // no step makes the exclusion, so none has warned
-		steps[next].Warning = danger + " Keep its filters in " + sourceOfTruth(r.Opposite) + "."
+		steps[next].Warning = danger + " Keep the exclusion in " + sourceOfTruth(r.Opposite) + " " + untilTurnaround + "."
 	}
-	question := shell.Confirm{danger + " Is the exclusion in " + sourceOfTruth(r.Opposite) + ", so that nothing reverts it?"}
+	question := shell.Confirm{danger + " Is the exclusion in " + sourceOfTruth(r.Opposite) + ", so that it lasts " + untilTurnaround + "?"}
 	steps[next].Program = chain(question, steps[next].Program)
 }

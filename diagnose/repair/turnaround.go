@@ -37,6 +37,12 @@ func (t Turnaround) Fix() finding.Fix {
 	if len(fix.Steps) == 0 {
 		return fix
 	}
+	// The exclusion may have been made with the files as the input, and then it has asked for an edit of them.
+	namesFile := slices.ContainsFunc(fix.Steps, func(step finding.FixStep) bool { return step.Unedited != "" })
+	if fix.Mode == mm2.ModeConnect && len(t.IncludedGroups) > 0 && !namesFile {
+		fix.Reminders = append(fix.Reminders, fmt.Sprintf("If you deploy the connectors of %s from files, make these changes there too. "+
+			"Otherwise the next deployment excludes %s again.", t.Flow.Name(), flow.JoinTruncated(t.IncludedGroups, 3)))
+	}
 	if t.NeedsFollow { // it keeps the filters with which it has started
 		fix.Reminders = append(fix.Reminders, "If follow has been restarted since the failover, restart it again once its input has "+
 			"this change. Otherwise it needs no restart.")

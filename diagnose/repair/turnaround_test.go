@@ -98,3 +98,31 @@ func TestUndoOfDisablingTheReturnFlowEditsNoFilter(t *testing.T) {
 		t.Errorf("%q", undos)
 	}
 }
+
+func TestLoopWarningSaysHowLongItHolds(t *testing.T) {
+	const want = "While a->b replicates these topics, reverting this starts an endless loop. " +
+		"Keep it in whatever deploys b->a until a later fix of mm2doctor removes it."
+	if got := afterFailback().Fix().Steps[0].Warning; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestInclusionOfGroupsRemindsOfTheConnectorFile(t *testing.T) {
+	for _, file := range []string{"", "checkpoint.json"} {
+		connectors := func(source, target string) snapshot.Flow {
+			config := snapshot.KnownFact(snapshot.ConnectorConfigs{
+				Enabled:    true,
+				Source:     []snapshot.ConfigEntry{{Key: mm2.KeyTopics, Value: "orders"}},
+				Checkpoint: []snapshot.ConfigEntry{{Key: mm2.KeyGroupsExclude, Value: "__.*, billing", File: file}},
+			})
+			return snapshot.Flow{Source: source, Target: target, Mode: mm2.ModeConnect, FileConfig: config}
+		}
+		flows := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{connectors("a", "b"), connectors("b", "a")}}).Flows
+		topics := &ReturnFlow{Flow: flows[0], Opposite: flows[1]}
+		fix := Turnaround{Topics: topics, Flow: flows[0], Opposite: flows[1], IncludedGroups: []string{"billing"}}.Fix()
+		hasReminder := strings.Contains(strings.Join(fix.Reminders, " "), "the next deployment excludes billing again")
+		if len(fix.Steps) == 0 || fix.Steps[0].Unedited != file || hasReminder != (file == "") {
+			t.Errorf("with the file %q: %+v", file, fix)
+		}
+	}
+}
