@@ -2,6 +2,7 @@ package planner
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -26,6 +27,7 @@ func (p *drafter) reportTopicsWithoutOffsets() {
 			}
 		}
 	}
+	missing = append(missing, p.missingUnconsumedTopics(isPlanned)...)
 	if len(missing) > 0 {
 		p.draft.addCaveat(p.ownTopicsCaveat(plan.CaveatMissingProducerTopics, missing))
 	}
@@ -43,6 +45,21 @@ func (p *drafter) reportTopicsWithoutOffsets() {
 	if len(unknown) > 0 {
 		p.draft.addCaveat(p.topicsWithoutCheckpointsCaveat(unknown))
 	}
+}
+
+// missingUnconsumedTopics returns the replicated topics that no group is known to read, and that their producers will not find on
+// the target. Kafka Streams creates its own topics, with the settings that they need.
+func (p *drafter) missingUnconsumedTopics(isPlanned map[string]bool) (missing []plan.CaveatSubject) {
+	if !p.sel.selectsAll() {
+		return nil
+	}
+	for _, topic := range p.flow.TopicsReplicatedToTarget() {
+		isOfStreams := strings.HasSuffix(topic, "-changelog") || strings.HasSuffix(topic, "-repartition")
+		if !isPlanned[topic] && !isOfStreams && p.to.LookupTopic(topic).Absent() && p.isRenamed(topic) {
+			missing = append(missing, plan.CaveatSubject{Topic: topic, Partitions: p.partitionsOfReplica(topic)})
+		}
+	}
+	return missing
 }
 
 // partitionsOfReplica returns the partitions that a source topic had, as far as its replica shows.
