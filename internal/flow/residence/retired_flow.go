@@ -116,8 +116,10 @@ func mayBeStoppedOnPurpose(f *flow.Flow) bool {
 		return false
 	}
 	status := activity.StatusOf(f)
-	wasToldToStop := status.Process == activity.LivenessSuspect && HasRecordedFailover(f)
-	return status.IsHalted() || !f.RunsOnConnect() && (status.IsDisabled || wasToldToStop)
+	// A failover asks for the stop. A Connect worker that has died with the source has stopped the flow as well.
+	isWorkerGone := f.RunsOnConnect() && status.Process != activity.LivenessRunning && status.SignOfStop() != ""
+	wasToldToStop := HasRecordedFailover(f) && (status.Process == activity.LivenessSuspect || isWorkerGone)
+	return status.IsHalted() || wasToldToStop || !f.RunsOnConnect() && status.IsDisabled
 }
 
 // groupsThatLeft returns the groups that have moved to the target, and whether those are all that the flow covers.

@@ -54,7 +54,7 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 		if named && !isNamed(g.ID) {
 			continue
 		}
-		if flow.IsDeadGroupWithoutOffsets(g) {
+		if flow.IsDeadGroupWithoutOffsets(g) || !named && isEndedConsoleConsumer(f, g) {
 			continue
 		}
 		if t := g.Type.ValueOr(""); t == kafka.TypeShare || t == kafka.TypeStreams {
@@ -113,6 +113,13 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	if !isOppositeSelected {
 		add(f.GroupsOfTarget, finding.SkippedGroups{Reason: "groups that live on " + f.Target})
 	}
+}
+
+// isEndedConsoleConsumer reports whether a group is what kafka-console-consumer.sh leaves until the broker's next cleanup, as in
+// the scripts of fixes. It has nothing that a failover could lose.
+func isEndedConsoleConsumer(f *flow.Flow, g *snapshot.Group) bool {
+	hasNoOffsets := !g.Offsets.Unknown() && len(g.Offsets.OrZero()) == 0
+	return kafka.IsConsoleConsumer(g.ID) && hasNoOffsets && !f.Src.GroupHasMembers(g.ID)
 }
 
 // AppendSkipped completes the entry with the flow and the groups, and appends it unless there are none.

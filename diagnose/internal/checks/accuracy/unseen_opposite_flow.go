@@ -51,11 +51,27 @@ func findUnseenOppositeFlow(f *flow.Flow) check.Problem {
 	if !loops.KeepsNamesBothWays(f) && p.workers == "" && !p.writesPrefixedTopics() {
 		return nil
 	}
+	if p.isEndedReturnFlow() {
+		return nil
+	}
 	// An mm2.properties has both directions, so a quiet topic is the leftover of a flow that it disables.
 	if p.workers == "" && (p.syncs == nil || f.Mode == mm2.ModeDedicated && !p.areBothBusy()) {
 		return nil
 	}
 	return p
+}
+
+// isEndedReturnFlow reports whether the traces are those of a recorded failback, whose flow the file no longer enables. Its last
+// offset syncs look recent for some minutes.
+func (p unseenFlow) isEndedReturnFlow() bool {
+	f := p.flow
+	hasFailedBack := f.Moves != nil && len(f.Moves.Returned) > 0 && len(f.Moves.OnTarget) == 0
+	return f.Mode == mm2.ModeDedicated && hasFailedBack && p.showsNoLoop()
+}
+
+// showsNoLoop reports whether the offset syncs of the opposite flow were read, and have no topic that loops now.
+func (p unseenFlow) showsNoLoop() bool {
+	return p.flow.OppositeSyncs.Known() && loops.UnknownReason(p.flow) == nil
 }
 
 // mayHideLoop reports whether the opposite direction has offset syncs that could not be read, and neither is seen to be idle.
@@ -105,7 +121,7 @@ func (p unseenFlow) Finding() *finding.Finding {
 		fd.Cause = "the clusters show a running flow " + opposite + " whose settings were not read"
 		fd.Consequence = "Its records and groups are not checked."
 		fd.Notice = "the clusters show a flow " + opposite + ", which was not checked"
-	case f.OppositeSyncs.Known() && loops.UnknownReason(f) == nil:
+	case p.showsNoLoop():
 		fd.Cause += ". Its offset syncs show no topic that loops now"
 		fd.Notice = "the clusters show a flow " + opposite + ", whose settings were not checked for a loop"
 	case p.mayHideLoop():
