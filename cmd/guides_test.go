@@ -154,7 +154,7 @@ func (r *reader) startClusters(isFixed bool) {
 func (r *reader) applyFix() { r.startClusters(true) }
 
 func (r *reader) saveState() {
-	if exitCode, screen := r.run("mm2doctor translate mm2.properties --state-out positions.json"); exitCode != 0 {
+	if exitCode, screen := r.run("mm2doctor translate mm2.properties --state-out state.json"); exitCode != 0 {
 		r.t.Fatal(screen)
 	}
 }

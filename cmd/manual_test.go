@@ -33,8 +33,8 @@ var (
 
 // setupCommands are the commands that a page assumes were already run.
 var setupCommands = map[string][]string{
-	"failover.md":            {"mm2doctor translate mm2.properties --state-out positions.json"},
-	"translate-reference.md": {"mm2doctor translate mm2.properties --state-out positions.json", "mm2doctor capture snapshot.json mm2.properties"},
+	"failover.md":            {"mm2doctor translate mm2.properties --state-out state.json"},
+	"translate-reference.md": {"mm2doctor translate mm2.properties --state-out state.json", "mm2doctor capture snapshot.json mm2.properties"},
 	"inputs.md":              {"mm2doctor capture snapshot.json mm2.properties"},
 	"security.md":            {"mkdir secrets"},
 

@@ -50,7 +50,7 @@ func (r *runner) recordEarlierFailover(ctx context.Context) error {
 		return nil
 	}
 
-	const question = "No offset changes. Record that production runs"
+	const question = "This writes only the history, and no offset. It records that production runs"
 	if r.Confirm != nil {
 		if err := r.Confirm(ctx, question, r.toInfo); err != nil {
 			return err

@@ -148,13 +148,12 @@ func resumingFlowNotes(f *flow.Flow) []string {
 	}
 	return []string{fmt.Sprintf("%s is not seen to be stopped. It resumes by itself when %q and its worker are back, "+
 		"and then appends old records after new ones on %q. To prevent that, stop its connectors. "+
-		"If the worker is down, keep it from starting, or block its way to %[3]q in the firewall until "+
-		"you have stopped them.", f.Name(), f.Source, f.Target)}
+		"If the worker is down, start it for that only while it cannot reach %[2]q, as behind a firewall rule.", f.Name(), f.Source, f.Target)}
 }
 
 // resumingFlowNotesOfHistory returns the warning of resumingFlowNotes if the last recorded move was a failover. If the
-// lost cluster is reachable again and its flow is running, it warns that the flow has already resumed.
-func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
+// lost cluster is reachable again and its flow is running, it warns that the flow has already resumed. way may be nil.
+func (r *route) resumingFlowNotesOfHistory(seen sightings, way *WayBack) []string {
 	n := len(r.history.Written)
 	if n == 0 || !r.history.Written[n-1].IsFailover() {
 		return nil
@@ -166,6 +165,9 @@ func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
 			return []string{fmt.Sprintf("%s runs again after the failover. It appends old records after new ones on %q, "+
 				"and groups that had consumed them get them twice.", f.Name(), f.Target)}
 		}
+	}
+	if way != nil { // its steps say when the worker may start
+		return nil
 	}
 	return resumingFlowNotes(f)
 }

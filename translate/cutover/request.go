@@ -42,9 +42,10 @@ type Request struct {
 	DiagnoseCommand func(flags ...string) string
 
 	// KeptStateFile is the path of the state file that watch or follow should keep current, or "" if none is configured.
-	// WatchCommand returns a command line of watch. Only the status uses them.
+	// WatchCommand and StatusCommand return command lines of watch and cutover status. Only the status uses them.
 	KeptStateFile string
 	WatchCommand  func(flags ...string) string
+	StatusCommand func() string
 
 	Now   func() time.Time
 	Sleep func(context.Context, time.Duration) error

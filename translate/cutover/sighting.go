@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -31,6 +32,20 @@ func (s *sighting) of(group string) residence.Sighting {
 		HasMembers:   s.groups[group].IsRunning(),
 		BetweenLooks: s.betweenLooks[group],
 	}
+}
+
+// committedOffsets returns the offsets that were read, by group.
+func (s *sighting) committedOffsets() map[string]map[kafka.TopicPartition]int64 {
+	offsets := map[string]map[kafka.TopicPartition]int64{}
+	for id, g := range s.groups {
+		offsets[id] = map[kafka.TopicPartition]int64{}
+		for partition, commit := range g.Offsets {
+			if commit.Err == nil && commit.Offset >= 0 {
+				offsets[id][partition] = commit.Offset
+			}
+		}
+	}
+	return offsets
 }
 
 // authorOf returns who appears to have made a commit, such as a consumer or MirrorMaker 2.

@@ -50,12 +50,12 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		s.ReadErrors = append(s.ReadErrors, err.Error())
 	}
 	s.addLoops(ctx, r)
-	s.Notes = slices.Concat(s.Notes, progressNotes(r.history), r.resumingFlowNotesOfHistory(seen))
 
 	state := r.readPairState(ctx, s, seen)
 	remaining := r.history.RemainingTasks(state)
 	s.Tasks = append(s.Tasks, r.withInstructions(remaining, r.pair.flows)...)
 	s.addWayBack(ctx, r, state, remaining)
+	s.Notes = slices.Concat(s.Notes, progressNotes(r.history), r.resumingFlowNotesOfHistory(seen, s.WayBack))
 	s.addDrillTasks(ctx, r)
 	return nil
 }
@@ -116,6 +116,7 @@ func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) hi
 			IsRead:      here.isRead(),
 			Topics:      here.topics,
 			IdleGroups:  r.idleGroupsOn(alias, here),
+			Offsets:     here.committedOffsets(),
 		}
 	}
 

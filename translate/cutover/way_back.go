@@ -44,6 +44,12 @@ type Step struct {
 	Command string            `json:"command,omitempty"`
 	Fix     finding.Fix       `json:"fix,omitzero"`
 	FixScript
+	// NextCommand is the status command that sees the result of the fix, if the input of this one cannot.
+	NextCommand string `json:"nextCommand,omitempty"`
+	// IsFlowMissingFromInput is set if the clusters show a return flow that the input lacks. Command then reads it.
+	IsFlowMissingFromInput bool `json:"flowMissingFromInput,omitempty"`
+	// MayWorkerBeDown is set if the original flow runs on Connect, and would resume with a worker that is not seen to run.
+	MayWorkerBeDown bool `json:"workerMayBeDown,omitempty"`
 	// ExportFaults says why the files of an earlier export do not count.
 	ExportFaults []snapshot.ExportFault `json:"exportFaults,omitempty"`
 
@@ -149,7 +155,17 @@ func lastConfirmed(state *statefile.State, groups []string) time.Time {
 // stepWithInstructions adds the command line or the change to MirrorMaker 2 to a step that is not done.
 func (r *route) stepWithInstructions(ctx context.Context, step history.Step, state history.PairState) Step {
 	out, home := Step{Kind: step.Kind, State: step.State}, r.history.Home
+	forward := state.Flows[home.Source]
+	isReturnFlowDue := step.Kind == history.StepReplicateBack && step.State == history.StepToDo
+	// Connector files show only what they define, so they would never show the connector that the step creates.
+	isReturnFlowHidden := isReturnFlowDue && state.Flows[home.Target] == nil && isReadFromConnectorFiles(forward)
+	if isReturnFlowDue || step.Kind == history.StepSaveLost && step.State == history.StepToDo {
+		out.MayWorkerBeDown = mayResumeWithWorker(forward)
+	}
 	switch {
+	case isReturnFlowHidden && activity.HasTraceOfOppositeFlow(forward):
+		out.IsFlowMissingFromInput, out.Command = true, r.statusCommandWithWorker(forward)
+		out.LostRecords, out.CompactedTopics = fateOfLostRecords(step, forward)
 	case step.Kind == history.StepSaveLost:
 		out.File = step.ExportFile
 		out.Command = r.taskCommand(history.Task{Kind: history.TaskExportLost, From: home.Source, To: home.Target, ExportFile: step.ExportFile})
@@ -158,13 +174,17 @@ func (r *route) stepWithInstructions(ctx context.Context, step history.Step, sta
 	case step.Kind == history.StepKeepState:
 		out.File, out.Service = r.keptStateFile()
 		if out.Service == "" {
-			out.Command = r.WatchCommand("--state-out", cmp.Or(out.File, r.history.LastStateFile(), "positions.json"))
+			out.Command = r.WatchCommand("--state-out", cmp.Or(out.File, r.history.LastStateFile(), "state.json"))
 		}
 	case step.Arrival != nil:
 		if step.State == history.StepToDo {
 			out.Fix = r.turnaroundFix(ctx, step, state)
-			out.LostRecords, out.CompactedTopics = fateOfLostRecords(step, state.Flows[home.Source])
+			out.LostRecords, out.CompactedTopics = fateOfLostRecords(step, forward)
 		}
+		if isReturnFlowHidden {
+			out.NextCommand = r.statusCommandWithWorker(forward)
+		}
+		out.Fix.NextCommand = cmp.Or(out.NextCommand, r.StatusCommand())
 		if len(out.Fix.Steps) == 0 {
 			out.Command = r.DiagnoseCommand("--flow", step.Arrival.To+":"+step.Arrival.From)
 		}
@@ -173,6 +193,23 @@ func (r *route) stepWithInstructions(ctx context.Context, step history.Step, sta
 		out.Command = ""
 	}
 	return out
+}
+
+func isReadFromConnectorFiles(f *flow.Flow) bool {
+	return f.Mode == mm2.ModeConnect && f.ConnectURL == ""
+}
+
+// mayResumeWithWorker reports whether a flow on Connect may be down only because its worker is. A worker keeps its connectors
+// in its config topic, and starts them by itself.
+func mayResumeWithWorker(f *flow.Flow) bool {
+	status := activity.StatusOf(f)
+	return f.RunsOnConnect() && !status.IsSwitchedOff() && status.Process != activity.LivenessRunning
+}
+
+// statusCommandWithWorker returns the command line of a status that also asks the Connect worker of a flow.
+func (r *route) statusCommandWithWorker(f *flow.Flow) string {
+	_, flag := repair.ConnectURLFlag(f.Dst)
+	return r.StatusCommand() + " " + flag
 }
 
 // turnaroundFix returns one change to MirrorMaker 2 that carries out all tasks of a step. If there is none, the fix has

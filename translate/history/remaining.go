@@ -3,6 +3,7 @@ package history
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -27,6 +28,8 @@ type ClusterState struct {
 	Topics      []string
 	// IdleGroups have not consumed here since the move that brought them.
 	IdleGroups []string
+	// Offsets has the committed offsets, by group.
+	Offsets map[string]map[kafka.TopicPartition]int64
 	// LogEnds has the log end offsets, by partition, of the topics that TopicsToMeasure names. It is nil if they could
 	// not be read.
 	LogEnds map[string][]int64
@@ -49,6 +52,7 @@ func (h *History) RemainingTasks(pair PairState) []Task {
 		h.idleGroupTasks(pair),
 		h.flowTasks(pair),
 		h.producerTasks(pair),
+		h.catchUpTasks(pair),
 		replayTasks(pair, h.Home.Source, h.Home.Target),
 	)
 	if pair.HasLoop {
@@ -67,12 +71,17 @@ func (h *History) RemainingTasks(pair PairState) []Task {
 }
 
 // TopicsToMeasure returns, by cluster, the topics whose log end offsets RemainingTasks needs. They show whether
-// producers still write to a cluster that the groups have left.
+// producers still write to a cluster that the groups have left, and whether groups that are back have caught up.
 func (h *History) TopicsToMeasure(pair PairState) map[string][]string {
 	topics := map[string][]string{}
 	for _, m := range h.migrations(pair) {
 		if m.maySwitchOffSource() || m.mayRemoveFlow() {
 			topics[m.from] = m.applicationTopics()
+		}
+	}
+	for _, c := range h.untranslatedCommits(pair) {
+		if home := h.Home.Source; !slices.Contains(topics[home], c.Topic) {
+			topics[home] = append(topics[home], c.Topic)
 		}
 	}
 	return topics

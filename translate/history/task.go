@@ -69,6 +69,7 @@ const (
 	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
 	TaskMoveProducers TaskKind = "move-producers" // those of Topics have yet to follow Groups
 	TaskReplayLost    TaskKind = "replay-lost"    // Groups have passed the records that a failover has left on From
+	TaskCatchUp       TaskKind = "catch-up"       // Groups are back on From, and a failover is unsafe until they have read more of Topics
 
 	TaskRuleOutDrill        TaskKind = "rule-out-drill"        // they have commits of unknown age on From
 	TaskStartOthers         TaskKind = "start-others"          // they have not run since their failover, and may not have run before

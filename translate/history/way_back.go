@@ -85,6 +85,7 @@ func (h *History) WayBack(pair PairState, tasks []Task, files LocalFiles) *WayBa
 
 	c := cycle{history: h, failover: failover, tasks: tasks, forward: pair.Flows[home], back: pair.Flows[standby]}
 	c.away = h.GroupsOn(standby)
+	c.needsStateFile = len(h.untranslatedCommits(pair)) > 0
 	c.left = ifKnown(pair.LeftBehind.Of(home).Last())
 	replicate, restore := c.replicateBack(), c.restoreFlow()
 	way := &WayBack{
@@ -134,7 +135,7 @@ func (h *History) LastStateFile() string {
 func (h *History) precedesWayBack(t Task) bool {
 	switch t.Kind {
 	case TaskExcludeGroups, TaskAwaitOldTask, TaskIncludeGroups, TaskResumeFlow, TaskStartConsumers, TaskStopSecondCopy,
-		TaskReplayLost:
+		TaskReplayLost, TaskCatchUp:
 		return false
 	case TaskContinueMove:
 		return t.To != h.Home.Source
@@ -150,6 +151,8 @@ type cycle struct {
 	forward, back *flow.Flow           // from the home, and to it; back is nil unless it is enabled
 	away          []string             // the groups that are still on the standby
 	left          *snapshot.LeftBehind // may be nil
+	// needsStateFile is set if some group would have no offset on the standby without one.
+	needsStateFile bool
 }
 
 func (c cycle) home() string      { return c.failover.From.Alias }
@@ -262,6 +265,7 @@ func (c cycle) keepState(files LocalFiles, restore Step) Step {
 	isNewerThanFile := func(e Entry) bool { return e.Times.Written.After(files.StateConfirmed) }
 	switch {
 	case !c.hasReturned():
+	case !files.HasStateFile && c.needsStateFile:
 	case !files.HasStateFile:
 		s.State = StepUnknown
 	case restore.State == StepToDo: // the offsets of new records cannot be translated until they are replicated

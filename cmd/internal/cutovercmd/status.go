@@ -63,6 +63,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		defer q.Session.Close()
 		q.KeptStateFile = o.ConfiguredStateFile()
 		q.WatchCommand = func(flags ...string) string { return o.otherCommandLine("watch", flags) }
+		q.StatusCommand = o.statusCommandLine
 	}
 	status, err := cutover.ReadStatus(ctx, q)
 	if err != nil {

@@ -92,7 +92,7 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 		out.Headline(word, style, text)
 	}
 	if due := dueStep(s.WayBack); due >= 0 && form.defersSteps {
-		out.Field(layout.Field{Label: "next", Text: fmt.Sprintf("After step %d, run this again. -v shows the later steps in full.", due+1)})
+		out.Field(layout.Field{Label: "next", Text: nextAfterStep(s.WayBack, due)})
 	} else if out.IsLong() && s.WayBack == nil && listedSteps(s) > 1 {
 		out.Field(layout.Field{Label: "next", Text: "Take the steps above in their order, from step 1."})
 	}

@@ -70,6 +70,9 @@ func describeMoveTask(t *cutover.Task, o Options) string {
 			"This command watches the consumers resume:", t.Wave, t.To)
 	case history.TaskReplayLost:
 		return describeReplayGoal(t.Replay.LeftBehind, o)
+	case history.TaskCatchUp:
+		return fmt.Sprintf("Let these groups catch up in %s on %q, and start those that do not run: %s. Until then, they may miss "+
+			"records in another failover to %q. The other steps need not wait for that.", topics, t.From, groups, t.To)
 	case history.TaskMoveProducers:
 		return fmt.Sprintf("The producers of these topics are still on %q: %s. "+
 			"Keep %s running until they have followed their consumers. This command moves them, "+
@@ -141,8 +144,11 @@ func describeOptionalTask(t *cutover.Task, o Options) string {
 		if len(t.Topics) > 0 {
 			return fmt.Sprintf("Stop %s once nothing writes to these topics on %q any more: %s.", flow, t.From, topics)
 		}
-		return fmt.Sprintf("Stop %s: no group and no producer is left on %q. Keep this flow's target topics until "+
-			"their records are consumed.", flow, t.From)
+		text := fmt.Sprintf("Stop %s: no group and no producer is left on %q.", flow, t.From)
+		if t.RenamesTopics { // otherwise those topics are the applications' own
+			text += " Keep this flow's target topics until their records are consumed."
+		}
+		return text
 	case history.TaskKeepStandby:
 		return fmt.Sprintf("Make %q a standby. So far, nothing replicates the records that are produced to %s on "+
 			"%q. Once such records exist, this command shows how to replicate them:", t.To, topics, t.From)

@@ -53,6 +53,14 @@ func writeWayBack(out *layout.FieldWriter, s *cutover.Status, defersSteps bool, 
 	}
 }
 
+// nextAfterStep says how to go on after the step with this index.
+func nextAfterStep(way *cutover.WayBack, due int) string {
+	if step := way.Steps[due]; step.NextCommand != "" || step.IsFlowMissingFromInput {
+		return fmt.Sprintf("Go on with the status command of step %d. -v shows the later steps in full.", due+1)
+	}
+	return fmt.Sprintf("After step %d, run this again. -v shows the later steps in full.", due+1)
+}
+
 // dueStep returns the index of the first step that is left, or -1. way may be nil.
 func dueStep(way *cutover.WayBack) int {
 	if way == nil {
@@ -106,6 +114,10 @@ func (w wayBackWriter) writeStep(label string, s *cutover.Step) {
 		field.Text = strings.TrimSpace(field.Text + " " + w.cautions(s))
 		w.out.Field(field)
 		writeFix(w.out, &s.Fix, s.FixScript, w.options)
+		if s.NextCommand != "" {
+			text := "The connector files do not show " + w.back() + ", so add the Connect URL from now on:"
+			w.out.Field(layout.Field{Label: "then", Text: text, Command: s.NextCommand})
+		}
 	default:
 		field.Text = strings.TrimSpace(s.Fix.Text + " " + field.Text)
 		w.out.Field(field)
@@ -156,7 +168,11 @@ func (w wayBackWriter) describeExport(s *cutover.Step) string {
 	case s.State == history.StepPassed:
 		return "No export of the lost records was found here: " + s.File
 	}
-	return fmt.Sprintf("Save the records that never reached %q, before %s runs again:", w.Standby, w.forward())
+	save := fmt.Sprintf("Save the records that never reached %q, before %s runs again", w.Standby, w.forward())
+	if s.MayWorkerBeDown {
+		return save + ". If its worker is down, leave it down until step 2:"
+	}
+	return save + ":"
 }
 
 func (w wayBackWriter) describeFlowChange(s *cutover.Step) string {
@@ -172,12 +188,27 @@ func (w wayBackWriter) describeFlowChange(s *cutover.Step) string {
 		return done
 	case s.State == history.StepPassed:
 		return "The groups went back without a flow " + flow + "."
+	case s.IsFlowMissingFromInput:
+		return goal + w.workerAdvice(s) + " The clusters show a flow " + flow + " that the connector files lack. Add the Connect URL from now on:"
 	case len(s.Fix.Steps) > 0:
-		return goal
+		return goal + w.workerAdvice(s)
 	case s.Command != "":
 		return goal + " " + flow + " is not seen to do that yet. Unless it is starting, find out why:"
 	}
 	return goal + " Run status then, for the change."
+}
+
+// workerAdvice returns sentences to append that say how to start the worker that a step needs, or "". The original flow resumes
+// with it. Its late records do no harm in topics of their own, unless those are compacted.
+func (w wayBackWriter) workerAdvice(s *cutover.Step) string {
+	switch {
+	case !s.MayWorkerBeDown:
+		return ""
+	case s.LostRecords == cutover.LostRecordsArrive && len(s.CompactedTopics) == 0:
+		return fmt.Sprintf(" If the Connect worker is down, start it now. %s then resumes, which is safe from here on.", w.forward())
+	}
+	return fmt.Sprintf(" If the Connect worker is down, start it while it cannot reach %q, as behind a firewall rule. Stop the "+
+		"connectors of %s, remove the rule, and run status again with the Connect URL.", w.Home, w.forward())
 }
 
 func (w wayBackWriter) describeMove(s *cutover.Step) string {
@@ -226,7 +257,7 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 		case t.Kind == history.TaskExcludeGroups:
 			add("Keep the consumers running: %s can overwrite their offsets until %d s after this takes effect.",
 				w.forward(), t.OldTaskSeconds)
-		case t.Kind == history.TaskRemoveReturnFlow:
+		case t.Kind == history.TaskRemoveReturnFlow && t.RenamesTopics: // otherwise those topics are the applications' own
 			add("Keep the target topics of %s until their records are consumed. Until then, a failover may repeat "+
 				"them, and follow may refuse their offsets.", w.back())
 		}
