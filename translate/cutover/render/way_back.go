@@ -56,7 +56,7 @@ func writeWayBack(out *layout.FieldWriter, s *cutover.Status, defersSteps bool, 
 // nextAfterStep says how to go on after the step with this index.
 func nextAfterStep(way *cutover.WayBack, due int) string {
 	if step := way.Steps[due]; step.NextCommand != "" || step.IsFlowMissingFromInput {
-		return fmt.Sprintf("Go on with the status command of step %d. -v shows the later steps in full.", due+1)
+		return fmt.Sprintf("After step %d, use the status command that it shows. -v shows the later steps in full.", due+1)
 	}
 	return fmt.Sprintf("After step %d, run this again. -v shows the later steps in full.", due+1)
 }
@@ -205,7 +205,7 @@ func (w wayBackWriter) workerAdvice(s *cutover.Step) string {
 	case !s.MayWorkerBeDown:
 		return ""
 	case s.LostRecords == cutover.LostRecordsArrive && len(s.CompactedTopics) == 0:
-		return fmt.Sprintf(" If the Connect worker is down, start it now. %s then resumes, which is safe from here on.", w.forward())
+		return fmt.Sprintf(" If the Connect worker is down, start it now. %s then resumes, as it may from here on.", w.forward())
 	}
 	return fmt.Sprintf(" If the Connect worker is down, start it while it cannot reach %q, as behind a firewall rule. Stop the "+
 		"connectors of %s, remove the rule, and run status again with the Connect URL.", w.Home, w.forward())
