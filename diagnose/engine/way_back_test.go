@@ -2,12 +2,11 @@ package engine
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -28,19 +27,12 @@ func TestConsoleConsumerIsListedOnlyIfItHasOffsets(t *testing.T) {
 	}
 }
 
+// Captured on Kafka 3.9.1 with connector files as the input: the worker has died with the source, and the source is back.
 func TestWorkerThatIsDownAfterARecordedFailoverIsExpected(t *testing.T) {
-	for _, isRecorded := range []bool{true, false} {
-		s := returnedSource(t)
-		f := &s.Flows[0]
-		f.Mode, f.LastHeartbeat = mm2.ModeConnect, snapshot.Fact[int64]{}
-		f.Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: flow.SourceConnectorClass, Task: -1, State: "UNASSIGNED"}})
-		if !isRecorded {
-			f.Moves = nil
-		}
-		d := residence.DepartureOf(newModel(s, Options{}).Flows[0])
-		if d.IsAccountedFor() != isRecorded {
-			t.Errorf("recorded %t: %+v", isRecorded, d)
-		}
+	r, _ := Run(connectSnapshot(t, "worker-down-after-failover"), Options{})
+	stop := flows.FindingOf(r, "MM2D-112")
+	if alarms := alarmsOf(r); alarms != "" || stop == nil || !strings.Contains(r.Summary.Headline, "all 3 groups have moved to b") {
+		t.Errorf("%s; alarms: %s; the stop: %+v", r.Summary.Headline, alarms, stop)
 	}
 }
 
