@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -55,6 +56,10 @@ func (p retiredFlow) Finding() *finding.Finding {
 		if residence.DepartureOf(f).IsSettled() {
 			fd.Consequence = "Consumers on " + f.Target + " never receive these records."
 		}
+	}
+	if resumesWithWorker := f.RunsOnConnect() && !activity.StatusOf(f).IsHalted(); resumesWithWorker {
+		const warning = "; the groups have failed over, and once its worker starts, it would send them old records"
+		fd.Notice, fd.Cause = fd.Notice+warning, fd.Cause+warning
 	}
 	if r.MayRewindGroups {
 		fd.Notice += "; its checkpoint connector is not stopped, and may rewind the groups"
