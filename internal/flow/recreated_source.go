@@ -6,7 +6,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -122,7 +121,7 @@ func (row GroupPartition) MissingAfterRecreation() (missing *finding.CountRange,
 // BacklogOfOldSource describes what a group had yet to consume of a source topic that was recreated under a running MirrorMaker 2.
 // The target still has those records, but MirrorMaker 2 translates the group's offsets in the new topic to offsets above them.
 type BacklogOfOldSource struct {
-	Target proof.Range
+	Target TargetOffsets
 	Most   int64 // how many records of that range the group may not have consumed
 }
 
@@ -143,7 +142,7 @@ func (row GroupPartition) BacklogOfOldSource() BacklogOfOldSource {
 		return BacklogOfOldSource{}
 	}
 	return BacklogOfOldSource{
-		Target: proof.Range{Start: last.Downstream, End: rewind.After.Downstream},
+		Target: TargetOffsets{Start: last.Downstream, End: rewind.After.Downstream},
 		Most:   rewind.Before.Upstream - last.Upstream + rewind.After.Downstream - rewind.Before.Downstream,
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -22,8 +21,11 @@ type Reversal struct {
 	ReplicatedBack *finding.CountRange
 	// MayBeLeftBehind has the target offsets from before the change of direction that the opposite flow is not seen to have
 	// replicated. It is set only beside ReplicatedBack: a flow that starts above the replicas has its start in the offset syncs.
-	MayBeLeftBehind proof.Range
+	MayBeLeftBehind TargetOffsets
 }
+
+// TargetOffsets are the offsets of a target partition from Start up to, but not including, End.
+type TargetOffsets struct{ Start, End int64 }
 
 // overlapMs is how long both directions may have run at once. A process starts the stored tasks of a disabled flow, and
 // withdraws them within seconds.
@@ -91,7 +93,7 @@ func findReversal(row GroupPartition) *Reversal {
 	if hasLooped := back.Newest.Upstream >= first.Downstream; hasLooped {
 		r.ReplicatedBack.Max = nil
 	} else {
-		r.MayBeLeftBehind = proof.Range{Start: last.Upstream + 1, End: first.Downstream}
+		r.MayBeLeftBehind = TargetOffsets{Start: last.Upstream + 1, End: first.Downstream}
 	}
 	return r
 }

@@ -15,9 +15,11 @@ import (
 // only the records themselves show whether the source has them.
 func EarlierRecordsBelow(row flow.GroupPartition, offset int64) *Obstacle {
 	backlog := row.BacklogOfOldSource()
-	kind, records, most := RecordsOfOldSource, backlog.Target, backlog.Most
-	if reversal := row.Reversal(); reversal != nil && reversal.MayBeLeftBehind.Len() > 0 {
-		kind, records, most = LeftByOppositeFlow, reversal.MayBeLeftBehind, reversal.MayBeLeftBehind.Len()
+	kind, records, most := RecordsOfOldSource, proof.Range(backlog.Target), backlog.Most
+	if reversal := row.Reversal(); reversal != nil {
+		if left := proof.Range(reversal.MayBeLeftBehind); left.Len() > 0 {
+			kind, records, most = LeftByOppositeFlow, left, left.Len()
+		}
 	}
 	if records.Len() == 0 {
 		return nil
