@@ -67,7 +67,7 @@ func (commitOfOppositeFlow) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	fix.Text += fmt.Sprintf(" Then reset the groups on %s to the offsets that their consumers last committed, or lower.", f.Source)
 	fix.Steps = append(fix.Steps, repair.ManualStep{
-		Text:    "look up those offsets: each is the upstream offset of an earlier checkpoint of " + f.Name(),
+		Text:    "look up those offsets; if in doubt, take the upstream offset of the group's oldest checkpoint of " + f.Name(),
 		Command: repair.ConsumeCheckpointsCommand(f).Command,
 	}, repair.ManualStep{
 		Text:    "reset each group on " + f.Source + ", while it has no members",
