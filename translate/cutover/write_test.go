@@ -44,6 +44,8 @@ type testMove struct {
 
 	brokers  map[string]*kfake.Cluster // by alias
 	outcomes []string                  // of all events so far
+
+	afterSleep func() // may be nil
 }
 
 func newTestMove(t *testing.T) *testMove {
@@ -111,6 +113,9 @@ func (m *testMove) execute(when string, change func(*testMove)) (outcome string,
 	m.Sleep = func(_ context.Context, d time.Duration) error {
 		if m.now = m.now.Add(d); m.now.Sub(began) > 40*time.Second {
 			cancel()
+		}
+		if m.afterSleep != nil {
+			m.afterSleep()
 		}
 		return ctx.Err()
 	}
