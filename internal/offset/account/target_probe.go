@@ -124,10 +124,9 @@ func (p *targetProbe) findOtherProducers() {
 	}
 
 	switch {
-	case len(unexplained) == 0:
-	case witnessed.Len() <= wholeLogWindows*p.window:
+	case witnessed.Len() <= wholeLogWindows*p.window: // a producer without an id is not listed
 		p.readRange(witnessed)
-	default:
+	case len(unexplained) > 0:
 		p.readRange(proof.Range{Start: witnessed.End - p.window, End: witnessed.End})
 		p.traceLastBatches(unexplained, witnessed)
 	}

@@ -143,7 +143,7 @@ func TestProbeForOtherProducers(t *testing.T) {
 		"no producer ids": {log: newProbedLog().add(anonymous, 50_000), offset: 50_000, held: none},
 		"idempotent":      {log: newProbedLog().add(firstID, 50_000), offset: 50_000, held: none, requests: 1},
 		"exactly-once":    {log: newProbedLog().add(transactional, 50_000), offset: 50_000, held: none, requests: 1},
-		"made idempotent": {log: newProbedLog().add(anonymous, 500).add(firstID, 500), offset: 1000, held: none, requests: 1},
+		"made idempotent": {log: newProbedLog().add(anonymous, 500).add(firstID, 500), offset: 1000, held: none, requests: 2},
 		"idempotent, and often restarted": {
 			log: newProbedLog().with(func(l *probedLog) {
 				for id := range proof.Writer(50) {
@@ -159,12 +159,14 @@ func TestProbeForOtherProducers(t *testing.T) {
 			log: newProbedLog().add(anonymous, 50_000).at(checkpointTime-120*minuteMs).add(firstID, 100), offset: 50_000, held: none, requests: 4},
 		"they moved after the loss, without an id": {
 			log:    newProbedLog().add(anonymous, 500).add(firstID, 500).at(afterLoss).add(anonymous, 100),
-			offset: 1000, held: none, requests: 1},
+			offset: 1000, held: none, requests: 2},
 		"they moved after the loss, without an id and with old event times": {
 			log: newProbedLog().add(firstID, 1000).add(anonymous, 100), offset: 1000, held: none, requests: 2},
 
 		"a block in a short log": {
 			log: newProbedLog().add(anonymous, 500).add(firstID, 200).add(anonymous, 300), offset: 1000, held: 500, requests: 2},
+		"a block without an id in a short log": {
+			log: newProbedLog().add(firstID, 500).add(anonymous, 200).add(firstID, 300), offset: 1000, held: 500, requests: 2},
 		"a block in a long log": {
 			log: newProbedLog().add(anonymous, 20_000).add(firstID, 5000).add(anonymous, 25_000), offset: 50_000, held: 20_000, requests: 11},
 		"a block just below the offset": {
