@@ -1,8 +1,10 @@
 package planner
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -85,7 +87,7 @@ func RecheckSkippingCommit(f *flow.Flow, group string, c *plan.SkippingCommit, i
 			return plan.NoOverwrite
 		case isRaised && (current.Offset == c.Offset || isCheckpointAt(f, group, c, current.Offset)):
 			return plan.OverwriteSeen
-		case isRaised && current.Offset > c.Offset: // its consumers have run
+		case isRaised && current.Offset > c.Offset && !mayBeSynced(f, group, current): // its consumers have run
 			return plan.NoOverwrite
 		case isAverted(f, group, c):
 			return plan.NoOverwrite
@@ -99,6 +101,12 @@ func RecheckSkippingCommit(f *flow.Flow, group string, c *plan.SkippingCommit, i
 		return plan.OverwriteUnlessStopped
 	}
 	return plan.OverwriteIfRunning
+}
+
+// mayBeSynced reports whether a commit on the target may come from a checkpoint, also from one that has since been replaced.
+func mayBeSynced(f *flow.Flow, groupID string, commit snapshot.CommittedOffset) bool {
+	group := flow.LookupGroup(f.Dst, groupID).OrZero()
+	return committer.AuthorOf(flow.CommitEvidence(&group, commit, f)).MayBe(committer.MirrorMaker)
 }
 
 func isCheckpointAt(f *flow.Flow, group string, c *plan.SkippingCommit, offset int64) bool {

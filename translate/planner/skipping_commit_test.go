@@ -64,6 +64,11 @@ func TestAnOverwriteIsJudgedByTheNewestEvidence(t *testing.T) {
 		{"stopped long ago", heartbeatAgo(3_600_000), plan.OverwriteIfRunning},
 		{"overwritten", committedAt(450), plan.OverwriteSeen},
 		{"consumers have run", committedAt(470), plan.NoOverwrite},
+		{"synced from a checkpoint that has been replaced", func(s *snapshot.Snapshot) {
+			committedAt(470)(s)
+			checkpointOfPayments(480)(s)
+			earlierHeartbeatAgo(4000)(s)
+		}, plan.OverwriteByRunning},
 		{"sync turned off", setting("sync.group.offsets.enabled", "false"), plan.NoOverwrite},
 		{"checkpoint corrected", checkpointOfPayments(400), plan.NoOverwrite},
 	} {
