@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -182,5 +183,20 @@ func TestCommitThatMayHaveExpired(t *testing.T) {
 		if slices.Contains(got, !c.isCertain) || !c.isCertain && (!r.IsInconclusive() || r.Summary.NeedsRecords) {
 			t.Errorf("%s: skips, at least one record, error, rewind: %v: %s", name, got, r.Summary.Text)
 		}
+	}
+}
+
+func TestOffsetsOfAnUnsubscribedTopicExpireOneByOne(t *testing.T) {
+	const group = "ledger"
+	s := livedIn(t, "healthy", group)
+	var tp kafka.TopicPartition
+	editSourceGroup(s, group, func(g *snapshot.Group) {
+		tp = kafka.TopicPartition{Topic: g.Offsets.OrZero()[0].Topic}
+		g.State, g.ProtocolType, g.Subscriptions = snapshot.KnownFact(kafka.StateStable), "consumer", []string{"another"}
+	})
+	f := flow.NewModel(s).Flows[0]
+	f.Src.Topic(tp.Topic).Partitions[0].FirstRecordTime = snapshot.KnownFact(s.TakenAt - 30*dayMs)
+	if !offsetbounds.MayHaveExpired(f, group, tp) {
+		t.Error("the commit is taken to have been kept")
 	}
 }

@@ -15,7 +15,7 @@ func MayHaveExpired(f *flow.Flow, groupID string, tp kafka.TopicPartition) bool 
 	kind, _ := group.EffectiveType()
 	expiry := uncommitted.Expiry{
 		IsSubscribed:    slices.Contains(group.Subscriptions, tp.Topic),
-		ExpiresAsAWhole: kind == kafka.TypeClassic && group.ProtocolType != "",
+		ExpiresAsAWhole: kind == kafka.TypeClassic && group.ProtocolType != "" && !group.State.OrZero().Active(),
 		RetentionMs:     f.Model.BrokerConfigInt(f.Src, "offsets.retention.minutes").OrZero() * time.Minute.Milliseconds(),
 	}
 	oldest := f.Src.Partition(tp.Topic, tp.Partition).OrZero().FirstRecordTime

@@ -8,7 +8,8 @@ const shortestDefaultRetentionMs = 24 * 60 * 60 * 1000
 type Expiry struct {
 	// IsSubscribed is set if the group's members subscribe to the topic, which keeps its offsets from expiring.
 	IsSubscribed bool
-	// ExpiresAsAWhole is set for a classic group that has had members. It loses all its offsets at once (KIP-211).
+	// ExpiresAsAWhole is set for a classic group whose members have left. It loses all its offsets at once (KIP-211). While it has
+	// members, its offsets in the topics that they do not subscribe to expire one by one (KIP-496).
 	ExpiresAsAWhole bool
 	// OldestRecordAgeMs is the age of the first record of the source partition, and 0 if it is unknown.
 	OldestRecordAgeMs int64
