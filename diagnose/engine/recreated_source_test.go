@@ -48,6 +48,10 @@ func TestRecreatedSourceIsFoundAfterRetention(t *testing.T) {
 	}{
 		"as recorded":                    {func(*snapshot.Snapshot) {}, "broken 300 to 800"},
 		"the replica is dated ahead too": {func(s *snapshot.Snapshot) { s.Flows[0].LateFirstRecords[0].FirstAsNew = 100 }, "healthy"},
+		"the first record is dated after the snapshot": {func(s *snapshot.Snapshot) {
+			s.Flows[0].LateFirstRecords[0].OnSource = s.TakenAt + 50*flows.Minute
+			topicOf(s, clusterB, "a.orders").Partitions[0].Start = snapshot.KnownFact[int64](200)
+		}, "healthy"},
 		"the target has deleted the replica": {func(s *snapshot.Snapshot) {
 			topicOf(s, clusterB, "a.orders").Partitions[0].Start = snapshot.KnownFact[int64](200)
 		}, "degraded"},
@@ -71,9 +75,16 @@ func TestBacklogOfARecreatedSourceMayBeSkipped(t *testing.T) {
 		change func(*snapshot.Flow)
 		want   string
 	}{
-		"as recorded":              {func(*snapshot.Flow) {}, "MM2D-404 up to 400"},
-		"the group had caught up":  {func(f *snapshot.Flow) { f.CheckpointsBeforeRewind[0].Upstream = 1000 }, " 0"},
-		"the group is new":         {func(f *snapshot.Flow) { f.CheckpointsBeforeRewind[0].Group = "other" }, " 0"},
+		"as recorded":             {func(*snapshot.Flow) {}, "MM2D-404 up to 400"},
+		"the group had caught up": {func(f *snapshot.Flow) { f.CheckpointsBeforeRewind.OrZero()[0].Upstream = 1000 }, " 0"},
+		"it was above the last offset sync": {func(f *snapshot.Flow) {
+			last := &f.CheckpointsBeforeRewind.OrZero()[0]
+			last.Upstream, last.Downstream = 920, 910
+		}, "MM2D-404 up to 80"},
+		"its checkpoints could not be read": {func(f *snapshot.Flow) {
+			f.CheckpointsBeforeRewind = snapshot.UnknownFact[[]snapshot.Checkpoint](&snapshot.UnknownReason{Code: snapshot.ReasonDenied})
+		}, "MM2D-404 up to 1,000"},
+		"the group is new":         {func(f *snapshot.Flow) { f.CheckpointsBeforeRewind.OrZero()[0].Group = "other" }, " 0"},
 		"the topic was read again": {func(f *snapshot.Flow) { f.LateFirstRecords = nil }, " 0"},
 	} {
 		s := readAlone(t, "fixtures/recorded/snapshots/skips/recreated-source-running.json.gz")

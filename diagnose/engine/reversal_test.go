@@ -49,6 +49,11 @@ func TestFailbackByExchangingTheClusters(t *testing.T) {
 		last.Upstream, last.Downstream = upstream, downstream
 		keepOnlySyncs(back, back.Oldest, last)
 	}
+	addTransform := func(s *snapshot.Snapshot) {
+		add := func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Source, mm2.KeyTransforms, "origin") }
+		flows.EditFact(&s.Flows[0].RunningConfig, add)
+		flows.EditFact(&s.Flows[0].FileConfig, add)
+	}
 	for name, c := range map[string]struct {
 		change               func(*snapshot.Snapshot)
 		want, replicatedBack string
@@ -56,17 +61,23 @@ func TestFailbackByExchangingTheClusters(t *testing.T) {
 		"as recorded":            {func(*snapshot.Snapshot) {}, maySkip, "800-840 records"},
 		"a->b had finished":      {func(s *snapshot.Snapshot) { moveLastOppositeSync(s, 1039, 1039) }, resumes, "840 records"},
 		"b->a began above those": {func(s *snapshot.Snapshot) { moveLastOppositeSync(s, 1039, 199) }, resumes, ""},
-		"a was emptied first": {func(s *snapshot.Snapshot) {
-			ordersOf(s.Flows[0].OppositeSyncs).Newest.Time -= flows.Minute
-			wipeHome(s)
-		}, resumes, ""},
+		"a was emptied first":    {wipeHome, resumes, ""},
 		"a has deleted them since": {func(s *snapshot.Snapshot) {
 			topicOf(s, clusterA, "orders").Partitions[0].Start = snapshot.KnownFact[int64](1040)
 		}, resumes, ""},
-		"a transform may drop replicas": {func(s *snapshot.Snapshot) {
-			flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Source, mm2.KeyTransforms, "origin") })
-			flows.EditFact(&s.Flows[0].FileConfig, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Source, mm2.KeyTransforms, "origin") })
+		"a transform has dropped nothing": {addTransform, maySkip, "800-840 records"},
+		"a transform drops replicas": {func(s *snapshot.Snapshot) {
+			addTransform(s)
+			moveLastOppositeSync(s, 999, 149)
 		}, resumes, ""},
+		"b has deleted all replicas": {func(s *snapshot.Snapshot) { moveLastOppositeSync(s, 999, 199) }, maySkip, ""},
+		"b has a short topic with a prefix": {func(s *snapshot.Snapshot) {
+			leftover := snapshot.Topic{Name: "a.orders", Partitions: []snapshot.Partition{{End: snapshot.KnownFact[int64](10)}}}
+			flows.EditFact(&s.Clusters[clusterB].Topics, func(topics *[]snapshot.Topic) {
+				*topics = append(*topics, leftover)
+				slices.SortFunc(*topics, func(a, b snapshot.Topic) int { return strings.Compare(a.Name, b.Name) })
+			})
+		}, maySkip, "800-840 records"},
 		"the offset syncs may be its own": {func(s *snapshot.Snapshot) {
 			flows.EditFact(&s.Clusters[clusterB].Topics, func(topics *[]snapshot.Topic) {
 				*topics = slices.DeleteFunc(*topics, func(t snapshot.Topic) bool { return t.Name == "a.checkpoints.internal" })
@@ -90,7 +101,7 @@ func TestFailbackByExchangingTheClusters(t *testing.T) {
 func wipeHome(s *snapshot.Snapshot) {
 	back := ordersOf(s.Flows[0].OppositeSyncs)
 	last := back.Newest
-	last.Upstream, last.Time = 5000, last.Time-flows.Minute
+	last.Upstream, last.Time = 5000, last.Time-2*flows.Minute
 	keepOnlySyncs(back, back.Oldest, last)
 }
 
@@ -118,8 +129,8 @@ func TestCommitOfOppositeFlowIsNoProgress(t *testing.T) {
 	}{
 		"as recorded":                 {func(*snapshot.Snapshot) {}, true},
 		"a consumer has committed it": {func(s *snapshot.Snapshot) { sourceCommit(s).LeaderEpoch = 0 }, false},
-		"it has been reset":           {func(s *snapshot.Snapshot) { s.Flows[0].OppositeCheckpoints[0].Downstream++ }, false},
-		"it is from the failover":     {func(s *snapshot.Snapshot) { s.Flows[0].OppositeCheckpoints[0].Upstream = 1000 }, false},
+		"it has been reset":           {func(s *snapshot.Snapshot) { s.Flows[0].OppositeCheckpoints.OrZero()[0].Downstream++ }, false},
+		"it is from the failover":     {func(s *snapshot.Snapshot) { s.Flows[0].OppositeCheckpoints.OrZero()[0].Upstream = 1000 }, false},
 	} {
 		s := readAlone(t, orphanedTasks)
 		c.change(s)
@@ -145,6 +156,21 @@ func TestTasksOfDisabledFlowMayBelongToAnotherFile(t *testing.T) {
 		}
 		if title != want {
 			t.Errorf("with disabled connectors = %t: %q, want %q", areOrphaned, title, want)
+		}
+	}
+}
+
+func TestUnreadOppositeFlowIsNamed(t *testing.T) {
+	denied := &snapshot.UnknownReason{Code: snapshot.ReasonDenied}
+	for name, change := range map[string]func(*snapshot.Flow){
+		"offset syncs": func(f *snapshot.Flow) { f.OppositeSyncs = snapshot.UnknownFact[snapshot.OffsetSyncSummary](denied) },
+		"checkpoints":  func(f *snapshot.Flow) { f.OppositeCheckpoints = snapshot.UnknownFact[[]snapshot.Checkpoint](denied) },
+	} {
+		s := readAlone(t, exchangedClusters)
+		change(&s.Flows[0])
+		r, _ := Run(s, Options{})
+		if found := findingWithSlug(r, slugs.UnseenOppositeFlow); found == nil || !strings.HasPrefix(found.Notice, "not checked: whether a->b ran earlier") {
+			t.Errorf("%s: %+v", name, found)
 		}
 	}
 }

@@ -12,13 +12,16 @@ import (
 
 // A flow's summary has only its own newest checkpoints. The others are read where rare signs call for them.
 
+// checkpointsFact is the zero value where no sign calls for the read.
+type checkpointsFact = snapshot.Fact[[]snapshot.Checkpoint]
+
 // readOppositeCheckpoints reads what a flow in the opposite direction, which the input lacks, has checkpointed for the partitions
 // that both directions have replicated.
-func (c *collector) readOppositeCheckpoints(ctx context.Context, f *snapshot.Flow) []snapshot.Checkpoint {
+func (c *collector) readOppositeCheckpoints(ctx context.Context, f *snapshot.Flow) checkpointsFact {
 	isOpposite := func(other snapshot.Flow) bool { return other.Source == f.Target && other.Target == f.Source }
 	back := f.OppositeSyncs.OrZero().Partitions
 	if len(back) == 0 || slices.ContainsFunc(c.UnselectedFlows, isOpposite) {
-		return nil
+		return checkpointsFact{}
 	}
 	isSyncedBack, isSyncedBothWays := map[kafka.TopicPartition]bool{}, map[kafka.TopicPartition]bool{}
 	for _, syncs := range back {
@@ -30,16 +33,16 @@ func (c *collector) readOppositeCheckpoints(ctx context.Context, f *snapshot.Flo
 		}
 	}
 	if len(isSyncedBothWays) == 0 {
-		return nil
+		return checkpointsFact{}
 	}
 	topic := mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator)
 	return c.readNewestCheckpoints(ctx, c.byAlias[f.Source], topic, func(tp kafka.TopicPartition, _ int64) bool { return isSyncedBothWays[tp] })
 }
 
 // readCheckpointsBeforeRewind reads where the groups stood in the source topics that seem to have been recreated.
-func (c *collector) readCheckpointsBeforeRewind(ctx context.Context, f *snapshot.Flow) []snapshot.Checkpoint {
+func (c *collector) readCheckpointsBeforeRewind(ctx context.Context, f *snapshot.Flow) checkpointsFact {
 	if len(f.LateFirstRecords) == 0 {
-		return nil
+		return checkpointsFact{}
 	}
 	isLate := map[kafka.TopicPartition]snapshot.FirstRecordTimes{}
 	for _, first := range f.LateFirstRecords {
@@ -53,18 +56,20 @@ func (c *collector) readCheckpointsBeforeRewind(ctx context.Context, f *snapshot
 		}
 	}
 	if len(rewoundAt) == 0 {
-		return nil
+		return checkpointsFact{}
 	}
 	return c.readNewestCheckpoints(ctx, c.byAlias[f.Target], f.CheckpointsTopic, func(tp kafka.TopicPartition, at int64) bool { return at < rewoundAt[tp] })
 }
 
-// readNewestCheckpoints returns each group's newest checkpoint among those that isWanted selects by their partition and time. Such
-// checkpoints can only show a fault, so it returns none if the topic cannot be read.
+// readNewestCheckpoints returns each group's newest checkpoint among those that isWanted selects by their partition and time.
 func (c *collector) readNewestCheckpoints(
 	ctx context.Context, cl *cluster, topic string, isWanted func(kafka.TopicPartition, int64) bool,
-) []snapshot.Checkpoint {
-	if state, _ := c.topicState(ctx, cl, topic); state != snapshot.Known {
-		return nil
+) checkpointsFact {
+	switch state, reason := c.topicState(ctx, cl, topic); state {
+	case snapshot.Absent:
+		return snapshot.AbsentFact[[]snapshot.Checkpoint]()
+	case snapshot.Unknown:
+		return snapshot.UnknownFact[[]snapshot.Checkpoint](reason)
 	}
 	summarizer := NewCheckpointSummarizer(topic)
 	_, err := c.InternalTopics.Records.Read(ctx, c.partitionsOf(cl, topic, 0), nil, func(r *kafka.Record) {
@@ -74,7 +79,7 @@ func (c *collector) readNewestCheckpoints(
 		}
 	})
 	if err != nil {
-		return nil
+		return snapshot.UnknownFact[[]snapshot.Checkpoint](unknownReason(cl.Alias, "Fetch", topic, err))
 	}
-	return summarizer.Result(0, 0).Newest
+	return snapshot.KnownFact(summarizer.Result(0, 0).Newest)
 }

@@ -48,7 +48,8 @@ func (row GroupPartition) firstRecordOfNewTopic() *snapshot.FirstRecordTimes {
 	precedesReplica := func(sync syncstore.Sync) bool {
 		return sync.Upstream >= first.Offset && sync.Time < first.OnSource && sync.Downstream < first.FirstAsNew
 	}
-	if !slices.ContainsFunc(AllStoredSyncs(syncs), precedesReplica) {
+	isDatedAhead := row.Flow.Model.WriteTime(first.OnSource) == 0 && row.mayBeDatedAhead(first)
+	if isDatedAhead || !slices.ContainsFunc(AllStoredSyncs(syncs), precedesReplica) {
 		return nil
 	}
 	return first
@@ -127,22 +128,29 @@ type BacklogOfOldSource struct {
 
 var checkpointsBeforeRewindCache Cache[checkpointIndex]
 
-// BacklogOfOldSource returns the zero value unless the group's last checkpoint in the old topic lies below the last offset sync.
+// BacklogOfOldSource returns the zero value if the group's last checkpoint in the old topic shows that it had consumed all of it.
+// MirrorMaker 2 writes no checkpoint for progress above its last offset sync, so the group may have consumed more than that shows.
 func (row GroupPartition) BacklogOfOldSource() BacklogOfOldSource {
-	if len(row.Flow.CheckpointsBeforeRewind) == 0 || row.Part < 0 {
+	checkpoints := row.Flow.CheckpointsBeforeRewind
+	if checkpoints.IsZero() || row.Part < 0 {
 		return BacklogOfOldSource{}
 	}
-	index := checkpointsBeforeRewindCache.PerFlow(row.Flow, func(f *Flow) checkpointIndex { return newCheckpointIndex(f.CheckpointsBeforeRewind) })
-	last, first := index[checkpointKey{row.Group, row.TargetTopicName, row.Part}], row.firstRecordOfNewTopic()
-	if last == nil || first == nil {
+	first, syncs := row.firstRecordOfNewTopic(), row.SyncSummary().OrZero()
+	if first == nil || !first.IsFirstAfter(syncs.LastRewind) || !IsSourceReread(syncs.LastRewind) {
 		return BacklogOfOldSource{}
 	}
-	rewind := row.SyncSummary().OrZero().LastRewind
-	if !first.IsFirstAfter(rewind) || !IsSourceReread(rewind) || last.Upstream > rewind.Before.Upstream {
+	before, after := syncs.LastRewind.Before, syncs.LastRewind.After
+	if checkpoints.Unknown() {
+		return BacklogOfOldSource{Target: TargetOffsets{End: after.Downstream}, Most: after.Downstream}
+	}
+	index := checkpointsBeforeRewindCache.PerFlow(row.Flow, func(*Flow) checkpointIndex { return newCheckpointIndex(checkpoints.OrZero()) })
+	last := index[checkpointKey{row.Group, row.TargetTopicName, row.Part}]
+	if last == nil {
 		return BacklogOfOldSource{}
 	}
-	return BacklogOfOldSource{
-		Target: TargetOffsets{Start: last.Downstream, End: rewind.After.Downstream},
-		Most:   rewind.Before.Upstream - last.Upstream + rewind.After.Downstream - rewind.Before.Downstream,
+	most := before.Upstream - last.Upstream + after.Downstream - before.Downstream
+	if most <= 0 {
+		return BacklogOfOldSource{}
 	}
+	return BacklogOfOldSource{Target: TargetOffsets{Start: last.Downstream, End: after.Downstream}, Most: most}
 }

@@ -20,7 +20,7 @@ type Reversal struct {
 	// has started above them.
 	ReplicatedBack *finding.CountRange
 	// MayBeLeftBehind has the target offsets from before the change of direction that the opposite flow is not seen to have
-	// replicated. It is set only beside ReplicatedBack: a flow that starts above the replicas has its start in the offset syncs.
+	// replicated.
 	MayBeLeftBehind TargetOffsets
 }
 
@@ -43,9 +43,13 @@ func (f *Flow) OppositeSyncSummary() snapshot.Fact[snapshot.OffsetSyncSummary] {
 // source topic. They name only the topic that was read. The opposite flow may add a prefix, and a second flow in the same direction
 // writes to the same offset-syncs topic if it has the other offset-syncs.topic.location.
 func (f *Flow) MayLeadToSourceTopic(back *snapshot.PartitionSyncs) bool {
-	hasPrefixedReplica := f.Src.Topic(f.Target+f.Policy.Separator+back.Topic) != nil
-	end, isKnown := f.Src.Partition(back.Topic, back.Partition).OrZero().End.Value()
-	return !hasPrefixedReplica && (!isKnown || back.Newest.Downstream < end)
+	mayHoldReplica := func(topic string) bool {
+		end, isKnown := f.Src.Partition(topic, back.Partition).OrZero().End.Value()
+		return !isKnown || back.Newest.Downstream < end
+	}
+	prefixed := f.Target + f.Policy.Separator + back.Topic
+	mayLeadToPrefixed := f.Src.Topic(prefixed) != nil && mayHoldReplica(prefixed)
+	return !mayLeadToPrefixed && mayHoldReplica(back.Topic)
 }
 
 var hasHadOppositeCache Cache[bool]
@@ -83,19 +87,37 @@ func findReversal(row GroupPartition) *Reversal {
 	}
 
 	r := &Reversal{First: first}
-	if mayDropReplicas := row.SourceConnector().HasTransforms(); first.Upstream > last.Downstream || mayDropReplicas {
+	startsAboveReplicas := first.Upstream > last.Downstream
+	// A transform that drops replicas lets both directions run for good, and a pause in one of them then looks like a turn.
+	if mayDropReplicas := row.SourceConnector().HasTransforms() && (startsAboveReplicas || !hasEveryOffsetSince(row, first)); mayDropReplicas {
+		return r
+	}
+	afterLastSync := TargetOffsets{Start: last.Upstream + 1, End: first.Downstream}
+	hasLooped := back.Newest.Upstream >= first.Downstream
+	if startsAboveReplicas {
+		// The source's retention may have moved the start. Only equal distances show that it was put at the end of a complete copy.
+		startsAtEndOfCopy := first.Upstream-last.Downstream == first.Downstream-last.Upstream
+		if isRecorded := f.Moves != nil; !startsAtEndOfCopy && !hasLooped && !isRecorded {
+			r.MayBeLeftBehind = afterLastSync
+		}
 		return r
 	}
 	r.ReplicatedBack = countReplicatedBack(row, first, back.Oldest, last)
 	if isFirstTurn := previous == nil || previous.Time < back.Oldest.Time; !isFirstTurn {
 		r.ReplicatedBack = finding.CountAtLeast(1) // the opposite flow's oldest offset sync is of an earlier period
 	}
-	if hasLooped := back.Newest.Upstream >= first.Downstream; hasLooped {
+	if hasLooped {
 		r.ReplicatedBack.Max = nil
 	} else {
-		r.MayBeLeftBehind = TargetOffsets{Start: last.Upstream + 1, End: first.Downstream}
+		r.MayBeLeftBehind = afterLastSync
 	}
 	return r
+}
+
+// hasEveryOffsetSince reports whether the target has gained at least as many offsets as the source since an offset sync.
+func hasEveryOffsetSince(row GroupPartition, sync snapshot.Sync) bool {
+	newest := row.SyncSummary().OrZero().Newest
+	return newest.Downstream-sync.Downstream >= newest.Upstream-sync.Upstream
 }
 
 // syncsAroundTurn returns a flow's first offset sync after those of the opposite direction, and the one before it, which may be nil.
@@ -126,8 +148,7 @@ func countReplicatedBack(row GroupPartition, first, firstBack, lastBack snapshot
 	newest := row.SyncSummary().OrZero().Newest
 	reached := min(lastBack.Downstream, newest.Upstream)
 	least := min(reached-max(first.Upstream, firstBack.Downstream), lastBack.Upstream-firstBack.Upstream) + 1
-	hasEveryOffset := newest.Downstream-first.Downstream >= newest.Upstream-first.Upstream
-	if !hasEveryOffset || row.HoleExcuse() == loss.Compaction {
+	if !hasEveryOffsetSince(row, first) || row.HoleExcuse() == loss.Compaction {
 		least = min(least, 1)
 	}
 	afterLastSync := first.Downstream - lastBack.Upstream - 1
@@ -162,7 +183,7 @@ func (row GroupPartition) oppositeCheckpoint() *snapshot.Checkpoint {
 	if reverse := row.Flow.ReverseFlow(); reverse != nil {
 		return reverse.CheckpointFor(row.Group, row.Topic, row.Part)
 	}
-	index := oppositeCheckpointsCache.PerFlow(row.Flow, func(f *Flow) checkpointIndex { return newCheckpointIndex(f.OppositeCheckpoints) })
+	index := oppositeCheckpointsCache.PerFlow(row.Flow, func(f *Flow) checkpointIndex { return newCheckpointIndex(f.OppositeCheckpoints.OrZero()) })
 	return index[checkpointKey{row.Group, row.Topic, row.Part}]
 }
 

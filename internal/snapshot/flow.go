@@ -56,7 +56,7 @@ type Flow struct {
 	OppositeSyncs Fact[OffsetSyncSummary] `json:"oppositeSyncs,omitzero"`
 	// OppositeCheckpoints has the newest checkpoints of a flow in the opposite direction that the input lacks. They are read only
 	// for the partitions that have offset syncs of both directions.
-	OppositeCheckpoints []Checkpoint `json:"oppositeCheckpoints,omitempty"`
+	OppositeCheckpoints Fact[[]Checkpoint] `json:"oppositeCheckpoints,omitzero"`
 	// CheckpointSummary summarises the checkpoints topic. It is absent if the topic does not exist on the target.
 	CheckpointSummary Fact[CheckpointSummary] `json:"checkpoints,omitzero"`
 	// Excerpts is set if pasted output has some records of the two topics, but too few for their summaries.
@@ -105,7 +105,7 @@ type Flow struct {
 	LateFirstRecords []FirstRecordTimes `json:"lateFirstRecords,omitempty"`
 	// CheckpointsBeforeRewind has, for those of these partitions whose replication has gone back, each group's last checkpoint
 	// from before that.
-	CheckpointsBeforeRewind []Checkpoint `json:"checkpointsBeforeRewind,omitempty"`
+	CheckpointsBeforeRewind Fact[[]Checkpoint] `json:"checkpointsBeforeRewind,omitzero"`
 	// Principal holds MirrorMaker 2's Kafka principals, such as "User:mm2", as derived from its configuration.
 	Principal Principals `json:"principal,omitzero"`
 	// Workers has the flow's own worker first. It is empty if the worker's configuration was not given.

@@ -24,7 +24,12 @@ func (d *Draft) flowRow(x *rowDraft) (_ flow.GroupPartition, ok bool) {
 func (d *Draft) checkSourceCommit(x *rowDraft) problem {
 	row, ok := d.flowRow(x)
 	switch {
-	case !ok || x.override != nil || row.CheckpointOfOppositeFlow() == nil:
+	case !ok || x.override != nil:
+		return nil
+	case row.Reversal() != nil && row.Flow.OppositeCheckpoints.Reason().IsRequestFailure():
+		x.row.MarkUnknown("skipped", "the opposite flow may have raised the source offset, and its checkpoints could not be read")
+		return nil
+	case row.CheckpointOfOppositeFlow() == nil:
 		return nil
 	case d.sel.Options.AllowSkip:
 		x.row.MarkUnknown("skipped", "the source offset may not be that of a consumer")

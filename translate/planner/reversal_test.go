@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -36,5 +37,15 @@ func TestPlanDoubtsWhatTheDiagnosisDoubts(t *testing.T) {
 		if got != c.want || !strings.Contains(reasons, c.reason) {
 			t.Errorf("%s: %s, want %s because of %q:\n%s", c.snapshot, got, c.want, c.reason, reasons)
 		}
+	}
+}
+
+func TestPlanCountsNoSkipsIfTheOppositeCheckpointsAreUnread(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/recorded/formats/9/snapshot.json")
+	s.Flows[0].OppositeCheckpoints = snapshot.UnknownFact[[]snapshot.Checkpoint](&snapshot.UnknownReason{Code: snapshot.ReasonDenied})
+	draft := draftOf(t, s, planner.Selection{})
+	p := planner.Build(draft, planner.TranslateOffline(s, draft.OffsetsToTranslate()), finding.ToolInfo{})
+	if row := &p.Groups[0].Rows[0]; !row.HasAcceptedOffset() || !row.IsSkippedUnknown() {
+		t.Errorf("%+v", row)
 	}
 }

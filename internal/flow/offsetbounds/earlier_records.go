@@ -38,6 +38,10 @@ func describeEarlierRecords(row flow.GroupPartition, o *Obstacle, subject string
 		return fmt.Sprintf("%s was recreated on %s while the group was behind, and %s is past %s of the old topic",
 			row.Topic, f.Source, subject, o.Skipped.WithNoun("unconsumed record"))
 	}
+	if row.Reversal().ReplicatedBack == nil {
+		return fmt.Sprintf("the direction of replication was reversed. %s-%d on %s has %s from before that which may never have "+
+			"reached %s, and %s is past those", row.Topic, row.Part, f.Target, o.Skipped.WithNoun("record"), f.Source, subject)
+	}
 	return fmt.Sprintf("%s. Before them lie %s that may never have reached %s, and %s is past those",
 		DescribeReplicatedBack(f, fmt.Sprintf("%s-%d", row.Topic, row.Part), row.Reversal().ReplicatedBack),
 		o.Skipped.WithNoun("record"), f.Source, subject)

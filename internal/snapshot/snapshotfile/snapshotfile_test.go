@@ -306,7 +306,7 @@ func TestFormatWithCheckpointsOfOppositeFlow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f := s.Flows[0]; s.SchemaVersion != 9 || f.OppositeCheckpoints[0].Downstream != 1344 || !f.Workers[1].AreTasksOrphaned {
+	if f := s.Flows[0]; s.SchemaVersion != 9 || f.OppositeCheckpoints.OrZero()[0].Downstream != 1344 || !f.Workers[1].AreTasksOrphaned {
 		t.Errorf("format %d: %+v, %+v", s.SchemaVersion, f.OppositeCheckpoints, f.Workers)
 	}
 }

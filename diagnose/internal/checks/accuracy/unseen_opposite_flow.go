@@ -45,7 +45,7 @@ func findUnseenOppositeFlow(f *flow.Flow) check.Problem {
 			p.syncs = &t
 		}
 	}
-	if p.mayHideLoop() {
+	if p.mayHideLoop() || p.unreadTrace() != nil {
 		return p
 	}
 	if !loops.KeepsNamesBothWays(f) && p.workers == "" && !p.writesPrefixedTopics() {
@@ -80,6 +80,17 @@ func (p unseenFlow) mayHideLoop() bool {
 	isUnread := f.OppositeSyncs.Reason().IsRequestFailure() && f.MisplacedSyncsTopic.OrZero().Records > 0
 	isBusy := f.Model.SnapshotStartMs-f.LastSyncTime() < f.OffsetFlushDeadlineMs()
 	return isUnread && isBusy && (p.syncs == nil || p.areBothBusy())
+}
+
+// unreadTrace returns why the opposite flow's offset syncs or checkpoints could not be read, if they may show what a change of
+// direction has left. It returns nil otherwise.
+func (p unseenFlow) unreadTrace() *snapshot.UnknownReason {
+	f := p.flow
+	hasCheckpointsTopic := f.Src.Topic(mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator)) != nil
+	if !hasCheckpointsTopic || f.MisplacedSyncsTopic.OrZero().Records == 0 || f.Moves != nil {
+		return nil
+	}
+	return snapshot.FirstRequestFailure(f.OppositeSyncs.Reason(), f.OppositeCheckpoints.Reason())
 }
 
 // writesPrefixedTopics reports whether the offset syncs are recent, and the source has a topic that they can belong to.
@@ -132,6 +143,9 @@ func (p unseenFlow) Finding() *finding.Finding {
 	}
 	if reason := f.OppositeSyncs.Reason(); reason.IsRequestFailure() {
 		fd.Cause += ". The offset syncs of " + opposite + " would show a loop, but could not be read: " + reason.String()
+	}
+	if reason := p.unreadTrace(); reason != nil {
+		fd.Notice = "not checked: whether " + opposite + " ran earlier and left records that the groups would skip (" + reason.String() + ")"
 	}
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the offset-syncs topic of "+opposite))
 	return fd

@@ -60,6 +60,9 @@ func (p recreatedSource) Finding() *finding.Finding {
 	}
 	if !p.isProved {
 		fd.Title, fd.Severity, fd.Kind = "The source topic seems to have been recreated", finding.Warning, "maybe recreated"
+		fd.Cause = fmt.Sprintf("the first record of %s-%d on %s is %s newer than the first record on %s. Either MirrorMaker 2 resumed at "+
+			"the offset that it had stored for an earlier topic of that name, or a producer has dated that record ahead",
+			row.Topic, row.Part, f.Source, finding.FormatAge(r.OnSource-r.OnTarget), f.Target)
 		fd.Consequence = "After a failover, consumers may miss some of the first records of the new topic."
 	}
 	if row.Group == "" {
@@ -74,6 +77,9 @@ func (p recreatedSource) Finding() *finding.Finding {
 
 func (p recreatedSource) Fixes(m check.MergedFinding) []repair.Fix {
 	replicateAgain := repair.ReplicateFromStartFix(m.Flow, m.GroupPartitions())
+	if !p.isProved {
+		replicateAgain.Text = "Compare the topic first, and change nothing unless records are missing. " + replicateAgain.Text
+	}
 	if p.row.Group == "" {
 		return []repair.Fix{replicateAgain}
 	}
