@@ -39,6 +39,12 @@ func TestConfigDriftIgnoresEquivalentValues(t *testing.T) {
 		{name: "the flow is off in the file", file: func(c *snapshot.ConnectorConfigs) { c.Enabled = false }, run: func(c *snapshot.ConnectorConfigs) {
 			flows.SetConfig(&c.Checkpoint, mm2.KeySyncGroupOffsetsEnabled, "false")
 		}, keys: nil},
+		{name: "a checkpoint connector that is off on both sides", file: func(c *snapshot.ConnectorConfigs) {
+			flows.SetConfig(&c.Checkpoint, mm2.KeyEmitCheckpointsEnabled, "false")
+		}, run: func(c *snapshot.ConnectorConfigs) {
+			flows.SetConfig(&c.Checkpoint, mm2.KeyEmitCheckpointsEnabled, "false")
+			flows.SetConfig(&c.Checkpoint, mm2.KeyTopics, "x")
+		}, keys: nil},
 		{name: "started a moment ago", run: func(c *snapshot.ConnectorConfigs) {
 			flows.SetConfig(&c.Checkpoint, mm2.KeySyncGroupOffsetsEnabled, "false")
 		}, change: func(s *snapshot.Snapshot) {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/drift"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -40,6 +42,11 @@ func settingDiffs(f *flow.Flow) []settingDiff {
 func diffsOfConnector(own *flow.Flow, class string) (diffs []settingDiff) {
 	file := flow.ConnectorConfig(own.Settings().Configured, class)
 	running := flow.ConnectorConfig(own.Settings().Running, class)
+	// Such a connector has no tasks either way. Since 3.9.0 (KIP-1031), its file is also rejected at every start, so that the
+	// stored settings stay as they were.
+	if isIdle := class == flow.CheckpointConnectorClass && emitsNoCheckpoints(file) && emitsNoCheckpoints(running); isIdle {
+		return nil
+	}
 	for _, entry := range file {
 		d := settingDiff{entry.Key, class, entry, entryOf(running, entry.Key), own}
 		isReplaced := usesLegacyName(file, d.key) || usesLegacyName(running, d.key)
@@ -56,6 +63,10 @@ func diffsOfConnector(own *flow.Flow, class string) (diffs []settingDiff) {
 	}
 	component, _ := conf.ComponentForClass(class)
 	return slices.DeleteFunc(diffs, func(d settingDiff) bool { return !drift.IsReadBy(d.key, component, own.PossibleReleases().Version) })
+}
+
+func emitsNoCheckpoints(entries []snapshot.ConfigEntry) bool {
+	return strings.EqualFold(strings.TrimSpace(entryOf(entries, mm2.KeyEmitCheckpointsEnabled).Value), "false")
 }
 
 func entryOf(entries []snapshot.ConfigEntry, key string) snapshot.ConfigEntry {
