@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // This file words the summary of flows that are no ordinary standby. The verdict would promise too much without that.
@@ -128,6 +129,9 @@ func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
 			return
 		}
 		first, text = finding.StageCheckpoints, "not used: the flow syncs no offsets"
+		if isOptedOut && f.IsGroupOffsetSyncOn() == tristate.Yes {
+			text = "not judged, as declared, although the flow syncs offsets"
+		}
 	}
 	for i := range stages[first:] {
 		if s := &stages[int(first)+i]; s.Status == "ok" || s.Status == "unknown" && isOptedOut {

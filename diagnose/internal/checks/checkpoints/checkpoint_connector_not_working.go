@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var connector = check.Check{
@@ -128,8 +129,11 @@ func (p disabledCheckpoints) Finding() *finding.Finding {
 
 func (p disabledCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	text := "Enable checkpoints" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ". " +
-		finding.RecordsOnlyAdvice(f.Name())
+	text := "Enable checkpoints" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ". "
+	if f.IsGroupOffsetSyncOn() == tristate.No {
+		text += "Group offset sync is off too, and comes second: diagnose first checks that the checkpoints skip no records. "
+	}
+	text += finding.RecordsOnlyAdvice(f.Name())
 	enable := repair.SetConfigStep(f, mm2.KeyEmitCheckpointsEnabled, "true")
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), enable)
 }
