@@ -142,6 +142,10 @@ func TestCommitOfOppositeFlowIsNoProgress(t *testing.T) {
 		if want := []string{"a->b.emit.heartbeats.enabled"}; found != nil && (r.Summary.Verdict != finding.VerdictBroken || !slices.Equal(settingsOf(found), want)) {
 			t.Errorf("%s: %s, and the fix sets %q", name, r.Summary.Verdict, settingsOf(found))
 		}
+		readsCheckpoints := func(step finding.FixStep) bool { return strings.Contains(step.Command, "checkpoints.internal") }
+		if found != nil && (slices.ContainsFunc(found.Fixes[0].Steps, readsCheckpoints) || !strings.Contains(found.Fixes[0].Text, "not from checkpoints")) {
+			t.Errorf("%s: the fix trusts the checkpoints: %+v", name, found.Fixes[0])
+		}
 	}
 }
 

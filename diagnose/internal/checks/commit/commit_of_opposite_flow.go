@@ -65,12 +65,12 @@ func (commitOfOppositeFlow) Fixes(m check.MergedFinding) []repair.Fix {
 	if activity.TasksOfDisabledFlow(f) != activity.NoDisabledTasks {
 		fix = repair.SwitchOffDisabledFlowFixes(f)[0]
 	}
-	fix.Text += fmt.Sprintf(" Then reset the groups on %s to the offsets that their consumers last committed, or lower.", f.Source)
+	// The opposite flow may have raised an offset before this flow wrote its first checkpoint of it.
+	fix.Text += fmt.Sprintf(" Then reset the groups on %s to the offsets that their consumers last committed, or lower. Take those "+
+		"from the consumers' logs or your monitoring, and not from checkpoints: even the oldest may be too high.", f.Source)
 	fix.Steps = append(fix.Steps, repair.ManualStep{
-		Text:    "look up those offsets; if in doubt, take the upstream offset of the group's oldest checkpoint of " + f.Name(),
-		Command: repair.ConsumeCheckpointsCommand(f).Command,
-	}, repair.ManualStep{
-		Text:    "reset each group on " + f.Source + ", while it has no members",
+		Text: "reset each group on " + f.Source + ", while it has no members; if its offsets are unknown, replace --to-offset with " +
+			"--to-datetime and a time up to which it had consumed everything, or with --to-earliest",
 		Command: repair.ConsumerGroupsCommand(f.Src, "--reset-offsets --group GROUP --topic TOPIC:PARTITION --to-offset OFFSET --execute"),
 		Undo:    "reset it to its present offset",
 		Effects: repair.OnGroups(gate.Rewind, f.Source, sorted.Set(groups)...),
