@@ -218,4 +218,7 @@ func TestSurplusOnTheTarget(t *testing.T) {
 	r = withSurplus(&snapshot.RecordComparison{TargetOffset: new(int64(1000)), EvidenceLevel: "proved",
 		TargetOnly: &snapshot.TargetOnlyRecords{Highest: 1000, Beyond: 2450, MinSkipped: 1, MaxSkipped: 500}})
 	assertSkips(t, r, "1 to 500", "offset 2410 on b is past target-only records: a.orders-0 has records from offset 1000 on")
+	if steps := flows.FindingOf(r, "MM2D-404").Fixes[0].Steps; !strings.Contains(steps[len(steps)-1].Command, "--allow-rewind --max-duplicates 10000 --apply") {
+		t.Errorf("translate would refuse to hold the group so far back: %s", steps[len(steps)-1].Command)
+	}
 }

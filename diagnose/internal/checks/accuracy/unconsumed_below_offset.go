@@ -2,7 +2,9 @@ package accuracy
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"strconv"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -74,13 +76,32 @@ func (p unconsumedBelowOffset) Fixes(m check.MergedFinding) (fixes []repair.Fix)
 
 	text := fmt.Sprintf("Set offsets that skip nothing, while the groups are empty on %s. This causes duplicates.", f.Target)
 	if p.obstacle.Kind == offsetbounds.TargetOnlyRecords {
-		text += " If the groups do not need the records of other producers, leave the offsets and accept this finding."
+		text += " If the groups do not need the records that only the target has, leave the offsets and accept this finding."
 	}
-	steps := repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")
+	steps := repair.SetExactOffsetsSteps(f, rows, rewindFlags(rows)...)
 	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, outcome.NextCommitExceedsSafeOffset) {
 		return append(fixes, repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, steps...))...)
 	}
 	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text
 	steps = append([]repair.Step{repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "false")}, steps...)
 	return append(fixes, repair.WithHomeFirst(rows, repair.MM2Fix(text, 0, steps...))...)
+}
+
+// rewindFlags returns what translate needs to lower the rows' offsets. It refuses to hold a group further back than
+// --max-duplicates. The limit is rounded up well, since the groups go on consuming until the command is run.
+func rewindFlags(rows []flow.GroupPartition) []string {
+	var distance int64
+	for _, row := range rows {
+		if obstacle := outcome.Predict(row).Obstacle; obstacle != nil {
+			distance = max(distance, row.TargetPartition().OrZero().End.OrZero()-obstacle.Safe)
+		}
+	}
+	if distance <= flow.DefaultMaxDuplicates {
+		return []string{"--allow-rewind"}
+	}
+	limit := int64(flow.DefaultMaxDuplicates)
+	for limit/2 < distance && limit < math.MaxInt64/10 {
+		limit *= 10
+	}
+	return []string{"--allow-rewind", "--max-duplicates", strconv.FormatInt(limit, 10)}
 }
