@@ -102,8 +102,12 @@ func idleGroupsWrittenAlone(out *apply.Outcome, running []string) (written []str
 }
 
 func askWhetherMoving(p *plan.Plan, groups string) []step {
-	yes := fmt.Sprintf("Yes: start them on %s, add the groups to MirrorMaker 2's groups.exclude, and declare that home "+
-		"(mm2doctor explain home)", p.To.Alias)
+	var subscription string
+	if leadsBackToOriginals(p) {
+		subscription = returnedTopicsHint(p)
+	}
+	yes := fmt.Sprintf("Yes: start them on %s%s, add the groups to MirrorMaker 2's groups.exclude, and declare that home "+
+		"(mm2doctor explain home)", p.To.Alias, subscription)
 	if p.Options.ByContent { // nothing shows whether another replicator commits offsets
 		yes = fmt.Sprintf("Yes: turn off the replicator's sync of group offsets, if it has one, and check the offsets with "+
 			"translate verify. Then start them on %s", p.To.Alias)
@@ -115,6 +119,16 @@ func askWhetherMoving(p *plan.Plan, groups string) []step {
 	return []step{{text: fmt.Sprintf("are %s moving to %s?", groups, p.To.Alias), answers: []string{
 		fmt.Sprintf("No: if you stopped their consumers on %s, start them there again", p.From.Alias), yes,
 	}}}
+}
+
+// leadsBackToOriginals reports whether a plan translates offsets from a replica, such as a.orders, to its original.
+func leadsBackToOriginals(p *plan.Plan) bool {
+	for _, r := range p.Rows() {
+		if len(r.TargetTopic) < len(r.Topic) {
+			return true
+		}
+	}
+	return false
 }
 
 // returnedTopicsHint is empty unless a failback has set offsets in a topic that was replicated back under a longer name.

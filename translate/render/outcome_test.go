@@ -116,6 +116,15 @@ func TestNextStepOfAFailbackKeepsTheGroupsInTheirOwnFlow(t *testing.T) {
 	}
 }
 
+func TestNextStepNamesBothTopicsAfterTheClustersWereExchanged(t *testing.T) {
+	back := &plan.Plan{From: plan.Cluster{Alias: "b"}, To: plan.Cluster{Alias: "a"},
+		Groups: []plan.Group{{Rows: []plan.Row{{Topic: "a.orders", TargetTopic: "orders"}, {Topic: "orders", TargetTopic: "b.orders"}}}}}
+	const want = "Yes: start them on a, subscribed to both names of each topic (b.orders and orders), add the groups"
+	if got := askWhetherMoving(back, "the groups")[0].answers[1]; !strings.HasPrefix(got, want) {
+		t.Error(got)
+	}
+}
+
 func TestOutcomeSummaryLine(t *testing.T) {
 	for _, tt := range []struct {
 		o    apply.Outcome
