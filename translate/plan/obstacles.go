@@ -23,7 +23,8 @@ func (o Options) IsCostly(obstacle *account.Obstacle) bool {
 // and the skipped records at the one that was first proposed.
 func (r *Row) DescribeObstacle(safe int64) string {
 	o := r.Obstacle
-	cause := fmt.Sprintf("%s-%d has records that the source does not have, as when producers write to both clusters or the source was truncated", r.TargetTopic, r.Partition)
+	cause := fmt.Sprintf("%s-%d has records that the source does not have, as when producers write to both clusters, "+
+		"a failover left records unreplicated, or the source was truncated", r.TargetTopic, r.Partition)
 	switch o.Kind {
 	case proof.Unaccounted:
 		if r.IsHeldByLeftBehind() {
@@ -75,5 +76,5 @@ func (r *Row) IgnoreTargetOnlyHint() string {
 	if r.Obstacle.Kind != proof.Unaccounted || r.Obstacle.Sign == account.NewerRecords || r.IsHeldByLeftBehind() {
 		return ""
 	}
-	return "; if the groups do not need the records of other producers, pass --ignore-target-only " + finding.ShellQuote(r.TargetTopic)
+	return "; if the groups do not need those records, pass --ignore-target-only " + finding.ShellQuote(r.TargetTopic)
 }

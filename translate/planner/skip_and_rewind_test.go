@@ -200,7 +200,7 @@ func TestRewindRefusals(t *testing.T) {
 			name:    "rewind of consumers is allowed",
 			changes: changes{consumedUpTo(450)},
 			sel:     planner.Selection{Options: allowRewind},
-			says:    "apply it only if that was a drill",
+			says:    "apply it only if the groups last ran on a",
 		},
 		{
 			name:    "correct offset with an unproved epoch",

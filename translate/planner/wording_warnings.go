@@ -236,7 +236,8 @@ func (r rewoundConsumers) describe(d *Draft) message {
 	return message{
 		reason: fmt.Sprintf("consumers of %s have run on %s, and the plan rewinds them: if they processed those records there, "+
 			"they get up to %s that it does not count", abbreviatedList(r.groups), d.to.Alias, count(r.distance, "duplicate")),
-		fix: advise("apply it only if that was a drill; if the groups last ran on %s, leave their offsets as they are", d.to.Alias),
+		fix: advise("apply it only if the groups last ran on %s, as after a drill or before a failback; if they last ran on %s, "+
+			"leave their offsets as they are", d.from.Alias, d.to.Alias),
 	}
 }
 
