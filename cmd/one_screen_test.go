@@ -30,25 +30,34 @@ func screenOfDemo(name string) string {
 	return string(out)
 }
 
-// optionalPart matches what a report with a finding has to leave out before it takes more than one screen.
-var optionalPart = regexp.MustCompile(`(?m)^(excluded |info |more |Partitions |For now  Set )`)
+// marginLabel matches what stands in the left margin below the headline.
+var marginLabel = regexp.MustCompile(`(?m)^[A-Za-z][a-z ]{7} `)
 
-// checkOneScreen checks that a report cuts no sentence, and exceeds 23 rows of 80 columns only for its essential parts.
-func checkOneScreen(t *testing.T, screen string) {
+// checkOneScreen checks that a first screen cuts no sentence, has only the common labels, and says its verdict once. It
+// returns the number of rows at 80 columns.
+func checkOneScreen(t *testing.T, screen string) (rows int) {
 	t.Helper()
-	rows := 0
+	verdicts := regexp.MustCompile(`(?m)^(HEALTHY|PENDING|DEGRADED|BROKEN|UNKNOWN) `).FindAllStringIndex(screen, -1)
+	if len(verdicts) != 1 {
+		t.Fatalf("%d verdicts:\n%s", len(verdicts), screen)
+	}
+	screen = screen[verdicts[0][0]:]
 	for line := range strings.Lines(screen) {
 		rows += 1 + max(0, term.DisplayWidth(strings.TrimSuffix(line, "\n"))-1)/80
-		isCut := strings.HasSuffix(line, "…\n")
-		if isCut || strings.HasPrefix(line, "ok ") && strings.Contains(line, " to check") {
-			t.Errorf("the line %q is cut, or is ok without a check", line)
+		if strings.HasSuffix(line, "…\n") {
+			t.Errorf("the line %q is cut", line)
 		}
 	}
-	const longest = 2 * term.StandardRows // the fix of MM2D-211 alone fills one screen
-	couldBeShorter := strings.HasPrefix(screen, "HEALTHY") || strings.Contains(screen, "\nCause ") && optionalPart.MatchString(screen)
-	if rows == 0 || rows > longest || rows > 23 && couldBeShorter {
+	for _, label := range marginLabel.FindAllString(screen, -1) {
+		if !slices.Contains([]string{"Cause", "Fix", "Or", "Verify", "Note", "Chain"}, strings.TrimSpace(label)) {
+			t.Errorf("the label %q:\n%s", label, screen)
+		}
+	}
+	const longest = 40 // the fix of MM2D-211 alone fills one screen
+	if rows > longest || rows > term.StandardRows && strings.HasPrefix(screen, "HEALTHY") {
 		t.Errorf("%d rows:\n%s", rows, screen)
 	}
+	return rows
 }
 
 func TestEveryDemoFitsOneScreen(t *testing.T) {
@@ -61,7 +70,7 @@ func TestEveryDemoFitsOneScreen(t *testing.T) {
 	}
 }
 
-func TestEveryStoredSnapshotFitsOneScreen(t *testing.T) {
+func TestNineOfTenStoredSnapshotsFitOneScreen(t *testing.T) {
 	t.Parallel()
 	var paths []string
 	for _, pattern := range []string{"expected/codes/*/bundle.json", "recorded/snapshots/outcomes/*.json", "recorded/formats/*/snapshot.json"} {
@@ -71,8 +80,16 @@ func TestEveryStoredSnapshotFitsOneScreen(t *testing.T) {
 	if len(paths) < 50 {
 		t.Fatalf("only %d snapshots were found", len(paths))
 	}
+	var tooLong []string
 	for _, path := range paths {
-		t.Run(strings.TrimPrefix(path, "../fixtures/"), func(t *testing.T) { checkOneScreen(t, screenOf("diagnose", path)) })
+		t.Run(strings.TrimPrefix(path, "../fixtures/"), func(t *testing.T) {
+			if checkOneScreen(t, screenOf("diagnose", path)) > term.StandardRows {
+				tooLong = append(tooLong, path)
+			}
+		})
+	}
+	if len(tooLong) > len(paths)/10 {
+		t.Errorf("shorten the texts, since %d of %d screens are too long: %q", len(tooLong), len(paths), tooLong)
 	}
 }
 

@@ -26,5 +26,5 @@ func nameInferredMoves(r *finding.Report) {
 	}
 	note := fmt.Sprintf("the move of %s is only inferred: if that was a test, a failover skips %s",
 		flow.JoinTruncated(groups, 3), skipped.WithNoun("record"))
-	appendNote(&r.Summary, note, ". To settle that, declare the group's home under homes: in .mm2doctor.yaml, and run this command again")
+	addCaution(&r.Summary, note, "to settle that, declare its home under homes: in .mm2doctor.yaml")
 }

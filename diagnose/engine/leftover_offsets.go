@@ -50,7 +50,7 @@ func groupsWithUnjudgedTopics(f *flow.Flow, rows []assessedPartition) (lists []f
 		Reason: "offsets of unknown age in unsubscribed topics are missing on " + f.Target + "; if a stopped service needs them, use --topic",
 	})
 	lists = selection.AppendSkipped(lists, f, withLeftovers,
-		finding.SkippedGroups{Reason: "only leftover offsets, in topics that the members do not subscribe to"})
+		finding.SkippedGroups{Reason: "only leftover offsets, in unsubscribed topics"})
 	return selection.AppendSkipped(lists, f, lacking,
 		finding.SkippedGroups{Reason: "all their topics are excluded", Filter: finding.TopicFilter, IsDetail: true})
 }

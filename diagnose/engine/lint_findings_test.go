@@ -116,7 +116,7 @@ func TestUnintendedSettingIsNamedInAHealthyVerdict(t *testing.T) {
 	} {
 		s := *flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-302/near.json")
 		s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{found})
-		if r, _ := Run(&s, Options{}); r.Summary.Verdict != finding.VerdictHealthy || !strings.Contains(r.Summary.Detail, found.Key) {
+		if r, _ := Run(&s, Options{}); r.Summary.Verdict != finding.VerdictHealthy || !strings.Contains(strings.Join(r.Summary.Remarks, " "), found.Key) {
 			t.Errorf("%s: %+v", found.Key, r.Summary)
 		}
 	}

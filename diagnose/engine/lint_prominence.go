@@ -92,7 +92,7 @@ func nameUnintendedSettings(r *finding.Report) {
 		note += ". Also check " + flow.JoinTruncated(others, 3)
 	}
 	s := &r.Summary
-	s.Text, s.Detail = s.Text+". "+note, strings.TrimPrefix(s.Detail+". "+note, ". ")
+	s.Text, s.Remarks = s.Text+". "+note, append(s.Remarks, note)
 }
 
 // disablesAJob reports whether the lint finding is about a negative interval of a job that a failover depends on. The

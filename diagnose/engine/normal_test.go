@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -183,7 +184,7 @@ func TestSuspectedStopLeadsWithTheCommandThatDecides(t *testing.T) {
 		"link-cut":              {finding.HoldupReplication, "--observe"},
 	} {
 		r := wantVerdict(t, name, livedIn(t, name), finding.VerdictUnknown)
-		if stop := r.SuspectedStop; stop == nil || stop.Holdup != want.holdup || !stop.Leads || !r.IsInDoubt(stop.Flow) {
+		if stop := r.SuspectedStop; stop == nil || stop.Holdup != want.holdup || answer.Of(r).Stop == nil || !r.IsInDoubt(stop.Flow) {
 			t.Fatalf("%s: the stop is %+v", name, stop)
 		}
 		if !strings.Contains(r.OpenQuestion.Command, want.flag) || alarmsOf(r) != "" {
@@ -196,7 +197,7 @@ func TestSuspectedStopLeadsDuplicatesOverAGivenLimit(t *testing.T) {
 	s := livedIn(t, "paused-260s-files")
 	s.Scope.MaxDuplicates = 1000
 	r := wantVerdict(t, "limit", s, finding.VerdictDegraded)
-	if stop := r.SuspectedStop; stop == nil || !stop.Leads || alarmsOf(r) != "MM2D-402" || len(r.Findings[0].Bugs) > 0 {
+	if stop := r.SuspectedStop; stop == nil || answer.Of(r).Stop == nil || alarmsOf(r) != "MM2D-402" || len(r.Findings[0].Bugs) > 0 {
 		t.Errorf("the stop is %+v, beside %s %v", stop, alarmsOf(r), r.Findings[0].Bugs)
 	}
 }
@@ -352,14 +353,6 @@ func TestLateCheckpointsRaiseNoDoubtOfReplication(t *testing.T) {
 	r, _ := Run(livedIn(t, "paused-260s-files"), Options{})
 	if r.Stages[0].Status != "ok" || r.SuspectedStop == nil {
 		t.Errorf("%s is %s: %s", r.Stages[0].Name, r.Stages[0].Status, r.Summary.Text)
-	}
-}
-
-func TestSuspectedStopLeadsATestConsumer(t *testing.T) {
-	for severity, want := range map[finding.Severity]bool{finding.Warning: false, finding.Error: true} {
-		if got := outranksSuspectedStop(finding.Finding{Code: 302, Severity: severity}); got != want {
-			t.Errorf("severity %v outranks the stop: %v", severity, got)
-		}
 	}
 }
 

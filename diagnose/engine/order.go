@@ -79,8 +79,11 @@ func (c *candidate) strengthInLog() strength {
 	return c.logged.strength()
 }
 
-// sortFindings decides which finding leads the report.
+// sortFindings puts the gravest finding first. Package answer decides, from the rows of the groups, which one leads.
 func sortFindings(all []*reported, hasLoss map[lossKey]bool) {
+	for _, r := range all {
+		r.ComesFirst = r.urgency(hasLoss) <= stopsFirstStep
+	}
 	slices.SortStableFunc(all, func(a, b *reported) int {
 		return cmp.Or(
 			cmp.Compare(b.Severity, a.Severity),

@@ -17,19 +17,12 @@ func namePossibleLoss(model *flow.Model, r *finding.Report) {
 	if slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return len(f.RecordComparisons) > 0 }) {
 		tool = "mm2doctor compare"
 	}
-	addToSummary(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
-	addToSummary(&r.Summary, describeUncommitted(r.Groups),
+	addCaution(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
+	addCaution(&r.Summary, describeUncommitted(r.Groups),
 		"the cutover command sets such offsets; without one, auto.offset.reset=earliest skips nothing")
-	addToSummary(&r.Summary, describeFormerTopics(model, r.Groups), "delete those offsets on the target")
-	addToSummary(&r.Summary, describeExcludedBacklogs(model, r.Groups), "they come again only if their input is consumed again")
-	addToSummary(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
-}
-
-// addToSummary does nothing if the note is empty. The advice is left out of the one-line summary.
-func addToSummary(s *finding.Summary, note, advice string) {
-	if note != "" {
-		appendNote(s, note, " ("+advice+")")
-	}
+	addCaution(&r.Summary, describeFormerTopics(model, r.Groups), "delete those offsets on the target")
+	addCaution(&r.Summary, describeExcludedBacklogs(model, r.Groups), "they come again only if their input is consumed again")
+	addCaution(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
 }
 
 func describePossiblyMissing(rows []finding.PartitionResult) string {

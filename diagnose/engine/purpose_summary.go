@@ -68,7 +68,8 @@ func nameFlowPurposes(model *flow.Model, r *finding.Report) {
 		case residence.IsReturnFlow(f) && info.Records == nil:
 			notes = append(notes, f.Name()+" "+outcome.SyncsNoOffsets)
 		case info.Records != nil && len(model.Flows) == 1:
-			setSummaryText(s, describeArrival(info), "; ", info.Records.Detail())
+			setSummary(s, describeArrival(info), "", "")
+			addRemark(s, info.Records.Detail())
 		case info.Records != nil:
 			notes = append(notes, strings.TrimSuffix(f.Name()+": "+describeArrival(info)+"; "+info.Records.Detail(), "; "))
 		}
@@ -77,11 +78,12 @@ func nameFlowPurposes(model *flow.Model, r *finding.Report) {
 	switch {
 	case note == "":
 	case s.ExpectedGroups == 0 && areAllForRecords(r):
-		setSummaryText(s, summarizeArrival(r.Flows), "; ", note)
+		setSummary(s, summarizeArrival(r.Flows), "", "")
+		addRemark(s, note)
 	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
-		setSummaryText(s, note, "", "")
+		setSummary(s, note, "", "")
 	default:
-		appendNote(s, note, "")
+		addRemark(s, note)
 	}
 }
 

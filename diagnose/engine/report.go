@@ -99,12 +99,13 @@ func buildReport(model *flow.Model, e *engine, topics []flow.NamePattern, o Opti
 	nameLimitsOfProtection(model, r)
 	nameUnintendedSettings(r)
 	nameInferredMoves(r)
+	r.SuspectedStop = stop
 	summarizeVerdict(model, r)
 	qualifyUnconfirmedResume(r)
 	if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 {
 		r.OpenQuestion = question
 	}
-	addSuspectedStop(r, stop, questionOfStop)
+	addSuspectedStop(r, questionOfStop)
 	withholdHealthWithoutOffsets(model, r)
 	markIdleFlows(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)
@@ -266,10 +267,6 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	if activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		out.Running = "no"
 	}
-	if f.Settings().UnknownReason == nil && f.IsGroupOffsetSyncOn() == tristate.Yes {
-		out.CheckpointSeconds = f.CheckpointRound().Ms() / 1000
-		out.GroupSyncSeconds = f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, flow.DefaultCheckpointIntervalSeconds)
-	}
 	purpose := residence.PurposeOf(f)
 	out.Purpose = finding.PurposeInfo{Kind: purpose.Kind.String(), Basis: purpose.Basis.String()}
 	if !residence.DepartureOf(f).IsStopExpected() && out.Running != "no" && f.Src.IsListed() {
@@ -346,57 +343,4 @@ func sortRows(rows []finding.PartitionResult) {
 		return cmp.Or(strings.Compare(a.Flow, b.Flow), strings.Compare(a.Group, b.Group),
 			strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition)) < 0
 	})
-}
-
-// summarizeVerdict counts the report's findings, and sets its verdict and first broken stage.
-func summarizeVerdict(model *flow.Model, r *finding.Report) {
-	s, groups := &r.Summary, map[string]bool{}
-	for i := range r.Partitions {
-		groups[r.Partitions[i].Group] = true
-	}
-	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, len(groups), len(r.Partitions), len(r.NotChecked)
-	first := finding.Stage(99)
-	own := false
-	faults, warns := 0, 0
-	for _, f := range r.Findings {
-		switch f.Severity {
-		case finding.Error:
-			s.Errors++
-		case finding.Warning:
-			s.Warnings++
-		default:
-			s.Infos++
-		}
-		if f.IsInconclusive() {
-			own = true
-			continue
-		}
-		if f.Severity == finding.Error {
-			faults++
-			if f.Stage >= 0 {
-				first = min(first, f.Stage)
-			}
-		} else if f.Severity == finding.Warning {
-			warns++
-		}
-	}
-	unsure := own || r.PastedInputs.IsOffline() && r.PastedInputs.HasMissingData()
-	for _, l := range r.Stages {
-		unsure = unsure || l.Status == "unknown"
-	}
-	hadGroups := len(r.SkippedGroups)+len(model.Snap.Scope.Groups) > 0
-	s.HasOnlyExcludedGroups = s.ExpectedGroups == 0 && hadGroups && !isProvenHealthy(model, r)
-	switch {
-	case faults > 0:
-		s.Verdict = finding.VerdictBroken
-		if first < 99 {
-			s.FirstBrokenStage = first
-		}
-	case warns > 0 || s.Outcome == finding.OutcomeDuplicates:
-		s.Verdict = finding.VerdictDegraded
-	case unsure || !isProvenHealthy(model, r):
-		s.Verdict = finding.VerdictUnknown
-	default:
-		s.Verdict = finding.VerdictHealthy
-	}
 }

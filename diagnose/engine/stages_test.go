@@ -552,33 +552,31 @@ func TestSummaryText(t *testing.T) {
 	back := other
 	back.Flow = "b->a"
 	for _, tc := range []struct {
-		groups           groups
-		headline, detail string
-		text             string
+		groups         groups
+		headline, text string
 	}{
-		{nil, "no group was checked, so the outcome of a failover is unknown", "", "no group was checked, so the outcome of a failover is unknown"},
-		{groups{resumes}, "group billing would resume correctly on b", "0 skipped, 10-12 duplicates",
+		{nil, "no group was checked, so the outcome of a failover is unknown", "no group was checked, so the outcome of a failover is unknown"},
+		{groups{resumes}, "group billing would resume correctly on b",
 			"group billing would resume correctly on b: 0 skipped, 10-12 duplicates"},
-		{groups{other, back}, "group search would resume correctly on each standby", "0 skipped, 20-24 duplicates",
+		{groups{other, back}, "group search would resume correctly on each standby",
 			"group search would resume correctly on each standby: 0 skipped, 20-24 duplicates"},
-		{groups{resumes, other}, "all 2 groups would resume correctly on b", "0 skipped, 20-24 duplicates",
+		{groups{resumes, other}, "all 2 groups would resume correctly on b",
 			"all 2 groups would resume correctly on b: 0 skipped, 20-24 duplicates"},
-		{groups{resumes, back}, "all 2 groups would resume correctly on their targets", "0 skipped, 20-24 duplicates",
+		{groups{resumes, back}, "all 2 groups would resume correctly on their targets",
 			"all 2 groups would resume correctly on their targets: 0 skipped, 20-24 duplicates"},
-		{groups{skips}, "group ledger would not resume correctly on b", "ledger would skip 127 records on b",
+		{groups{skips}, "group ledger would not resume correctly on b",
 			"group ledger would skip 127 records on b"},
-		{groups{trailing, resumes}, "all 2 groups would resume correctly on b once MirrorMaker 2 catches up", "Group fraud would receive 12 duplicates",
+		{groups{trailing, resumes}, "all 2 groups would resume correctly on b once MirrorMaker 2 catches up",
 			"all 2 groups would resume correctly on b once MirrorMaker 2 catches up. Group fraud would receive 12 duplicates"},
-		{groups{awaiting}, "group fraud is waiting for MirrorMaker 2", "fraud has no offset on b yet",
+		{groups{awaiting}, "group fraud is waiting for MirrorMaker 2",
 			"group fraud has no offset on b yet"},
 		{groups{skips, pending, alsoPending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)",
-			"Group ledger would skip 127 records on b",
 			"1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2). Group ledger would skip 127 records on b"},
 	} {
 		r := &finding.Report{Groups: tc.groups}
 		summarizeOutcomes(r, flow.DefaultMaxDuplicates)
-		if s := r.Summary; s.Headline != tc.headline || s.Example+s.Detail != tc.detail || s.Text != tc.text {
-			t.Errorf("got %q, %q, %q; want %q, %q, %q", s.Headline, s.Example+s.Detail, s.Text, tc.headline, tc.detail, tc.text)
+		if s := r.Summary; s.Headline != tc.headline || s.Text != tc.text {
+			t.Errorf("got %q, %q; want %q, %q", s.Headline, s.Text, tc.headline, tc.text)
 		}
 	}
 }

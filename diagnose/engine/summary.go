@@ -18,7 +18,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	s, groups := &r.Summary, outcome.WorstOfEachGroup(r.Groups)
 	s.MaxDuplicates, s.ExpectedGroups = budget, len(groups)
 	if len(r.Groups) == 0 {
-		setSummaryText(s, "no group was checked, so the outcome of a failover is unknown", "; ", exclusionsText(r))
+		setSummary(s, "no group was checked, so the outcome of a failover is unknown", "; ", exclusionsText(r))
 		return
 	}
 	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), unreplicatedRecords(r.Partitions)
@@ -59,24 +59,24 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	counts := outcome.ResumeCountsText(r.Groups...)
 	switch {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
-		setSummaryText(s, "group "+worst.Group+" "+worst.Text, "", "")
+		setSummary(s, "group "+worst.Group+" "+worst.Text, "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups == s.ExpectedGroups:
-		setSummaryText(s, everyGroupText(s)+" have moved to "+targetOf(groups), "", "")
+		setSummary(s, everyGroupText(s)+" have moved to "+targetOf(groups), "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups > 0:
-		setSummaryText(s, fmt.Sprintf("%s %s (%s already moved)", everyGroupText(s), resume, finding.FormatCount(s.MovedGroups)), ": ", counts)
+		setSummary(s, fmt.Sprintf("%s %s (%s already moved)", everyGroupText(s), resume, finding.FormatCount(s.MovedGroups)), ": ", counts)
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1:
-		setSummaryText(s, "group "+worst.Group+" "+resume, ": ", counts)
+		setSummary(s, "group "+worst.Group+" "+resume, ": ", counts)
 	case s.ResumingGroups == s.ExpectedGroups:
-		setSummaryText(s, everyGroupText(s)+" "+resume, ": ", counts)
+		setSummary(s, everyGroupText(s)+" "+resume, ": ", counts)
 	case onlyTrailsTraffic(r):
 		who := everyGroupText(s) + " "
 		if s.ExpectedGroups == 1 {
 			who = "group " + worst.Group + " "
 		}
-		setSummaryWithExample(s, who+resume+" once MirrorMaker 2 catches up", "Group "+worst.Group+" "+worst.Text)
+		setSummary(s, who+resume+" once MirrorMaker 2 catches up", ". ", "Group "+worst.Group+" "+worst.Text)
 	case s.ExpectedGroups == 1:
 		s.Text = "group " + worst.Group + " " + worst.Text
-		s.Headline, s.Example = singleGroupHeadline(&worst), worst.Group+" "+worst.Text
+		s.Headline = singleGroupHeadline(&worst)
 	default:
 		headline := fmt.Sprintf("%s of %s groups %s", finding.FormatCount(s.ResumingGroups), finding.FormatCount(s.ExpectedGroups), resume)
 		if waiting > 0 && s.GroupsAwaitingOffset > 0 {
@@ -99,7 +99,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		if s.ExpectedGroups-s.ResumingGroups-waiting > 1 {
 			example = "For example, " + worst.Group + " " + worst.Text
 		}
-		setSummaryWithExample(s, headline, example)
+		setSummary(s, headline, ". ", example)
 	}
 }
 
@@ -136,10 +136,7 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	if len(names) == 0 {
 		return
 	}
-	note := "MirrorMaker 2's filters exclude " + flow.JoinTruncated(names, 3) + ", which mm2doctor did not check"
-	s.Text += "; " + note
-	s.Example = strings.TrimPrefix(s.Example+". "+note, ". ") + ". If a failover needs an excluded topic or group, " +
-		"name it with --topic or --group to see how to include it"
+	s.Text += "; MirrorMaker 2's filters exclude " + flow.JoinTruncated(names, 3) + ", which mm2doctor did not check"
 }
 
 // nameLimitsOfProtection adds to the headline what an operator must know before relying on it.
@@ -162,7 +159,7 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 	}
 	s.Headline, s.Text = s.Headline+limits, s.Text+limits
 	if len(onBoth) > 0 && s.ExpectedGroups > 0 {
-		appendNote(s, "on both clusters by design, and not checked: "+list(onBoth), "")
+		addRemark(s, "on both clusters by design, and not checked: "+list(onBoth))
 	}
 }
 
@@ -198,24 +195,26 @@ func withholdHealthWithoutOffsets(model *flow.Model, r *finding.Report) {
 	}
 }
 
-func setSummaryText(s *finding.Summary, headline, separator, detail string) {
-	s.Text, s.Headline, s.Example, s.Detail = headline, headline, "", detail
+// setSummary takes a detail that only the one-line summary needs, because the rows of the groups show it. It may be empty.
+func setSummary(s *finding.Summary, headline, separator, detail string) {
+	s.Text, s.Headline = headline, headline
 	if detail != "" {
 		s.Text += separator + detail
 	}
 }
 
-// appendNote adds a clause to the one-line summary and to its detail. Only the detail gets the suffix, which has the advice.
-func appendNote(s *finding.Summary, note, suffix string) {
-	s.Text += "; " + note
-	if s.Detail != "" {
-		s.Detail += "; "
+// addRemark does nothing if the remark is empty.
+func addRemark(s *finding.Summary, remark string) {
+	if remark != "" {
+		s.Text, s.Remarks = s.Text+"; "+remark, append(s.Remarks, remark)
 	}
-	s.Detail += note + suffix
 }
 
-func setSummaryWithExample(s *finding.Summary, headline, example string) {
-	s.Text, s.Headline, s.Example, s.Detail = headline+". "+example, headline, example, ""
+// addCaution does nothing if the caution is empty. The advice is left out of the one-line summary.
+func addCaution(s *finding.Summary, caution, advice string) {
+	if caution != "" {
+		s.Text, s.Cautions = s.Text+"; "+caution, append(s.Cautions, caution+" ("+advice+")")
+	}
 }
 
 func singleGroupHeadline(g *finding.GroupOutcome) string {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
@@ -45,32 +44,8 @@ func suspectedStop(model *flow.Model, flows [][]assessedPartition) (*finding.Sus
 	return stop, questionOn(row, guessesForStop(row, holdup))
 }
 
-// addSuspectedStop does nothing if stop is nil. Without a finding, the outcome of a single group says more than the stop.
-func addSuspectedStop(r *finding.Report, stop *finding.SuspectedStop, question *finding.OpenQuestion) {
-	if r.SuspectedStop = stop; stop == nil {
-		return
-	}
-	s := &r.Summary
-	isAboutOneGroup := len(r.Groups) == 1 && s.Errors+s.Warnings == 0
-	isExplainedByLog := len(r.Findings) > 0 && r.Findings[0].Code == codes.TroubleInLog && r.Findings[0].Severity > finding.Info
-	if isAboutOneGroup || isExplainedByLog {
-		return
-	}
-	r.OpenQuestion = question
-	if stop.Leads = !slices.ContainsFunc(r.Findings, outranksSuspectedStop); stop.Leads {
-		s.Text = stop.Text + "; " + s.Text
-	}
-}
-
 // stopOrder is negative if the partition shows no stop.
 func (j *assessedPartition) stopOrder() int { return slices.Index(finding.Stops, j.result.Holdup) }
-
-func outranksSuspectedStop(fd finding.Finding) bool {
-	isOnlyDuplicates := fd.Code == codes.TooManyDuplicates && fd.Severity == finding.Warning
-	// A test consumer concerns one group, and explains no stop.
-	isOnlyOneGroup := fd.Code == codes.GroupActiveOnTarget && fd.Severity == finding.Warning
-	return fd.IsAboutConnection() || fd.Severity > finding.Info && !isOnlyDuplicates && !isOnlyOneGroup
-}
 
 func evidenceOfStop(row flow.GroupPartition, holdup finding.Holdup) string {
 	f := row.Flow

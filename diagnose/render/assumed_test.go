@@ -33,7 +33,7 @@ func TestDegradedSaysWhyItExitsWith3(t *testing.T) {
 		want    string
 	}{
 		{finding.VerdictDegraded, 0, "exit 0"},
-		{finding.VerdictDegraded, 3, "exit 3 (also inconclusive)"},
+		{finding.VerdictDegraded, 3, "exit 3 (not all known)"},
 		{finding.VerdictUnknown, 3, "exit 3"},
 	} {
 		var out strings.Builder

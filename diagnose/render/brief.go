@@ -6,178 +6,93 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// WriteBrief writes a short plain-text summary, for a chat, ticket or email.
-func WriteBrief(w io.Writer, r *finding.Report, o Options) error {
-	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
-	text := p.briefHeading() + "\n"
-	for _, row := range p.wideRowViews() {
-		text += "- " + row.sentence() + "\n"
+// WriteBrief writes the overview as plain text with one line for each statement, for a chat, ticket or email.
+func WriteBrief(w io.Writer, r *finding.Report, opts Options) error {
+	p := newPrinter(r, opts)
+	o := p.overview()
+	text := p.briefHeading(o) + "\n"
+	for _, table := range o.tables {
+		for _, row := range table.limitedTo(maxWideRows).Rows {
+			text += "- " + row.sentence() + "\n"
+		}
 	}
-	for _, l := range append(p.briefLines(), p.briefChains()...) {
-		text += l.label + ": " + l.text + "\n"
+	for _, line := range p.briefLines(o) {
+		text += string(line.label) + ": " + line.text + "\n"
 	}
-	_, err := io.WriteString(w, text)
+	_, err := io.WriteString(w, strings.ReplaceAll(text, "\u00a0", " "))
 	return err
 }
 
-// briefHeading returns a line such as "Kafka replication a->b: BROKEN (24 Dec 2026, 16:52 UTC)".
-func (p *printer) briefHeading() string {
-	word, _ := p.verdictLabel()
-	when := p.report.Collected.To
-	if at, err := time.Parse(time.RFC3339, when); err == nil {
-		when = at.UTC().Format("2 Jan 2006, 15:04 UTC")
-	}
-	var flows []string
-	for i := range p.report.Flows {
-		flows = append(flows, p.clean(p.report.Flows[i].Name))
-	}
-	return fmt.Sprintf("%s: %s (%s)", strings.TrimSpace("Kafka replication "+joinFirst(p.Screen, flows, 3)), word, when)
+func (v rowView) sentence() string {
+	return strings.TrimSuffix(v.Names()+": "+v.Outcome+"; "+v.Why, "; ")
 }
 
-type briefLine struct{ label, text string }
-
-func (p *printer) briefLines() []briefLine {
-	var out []briefLine
-	say := func(label, text string) {
-		if text = strings.TrimRight(p.prose(text), ". "); text != "" {
-			out = append(out, briefLine{label, truncate(text, 400) + "."})
-		}
+// briefHeading returns a line such as "Kafka replication is BROKEN (24 Dec 2026, 16:52 UTC). a->b: group offset sync is off".
+func (p *printer) briefHeading(o *overview) string {
+	heading := "Kafka replication is " + o.word
+	if at, isKnown := p.collectedAt(); isKnown {
+		heading += " (" + at.UTC().Format("2 Jan 2006, 15:04 UTC") + ")"
 	}
-	f := p.primaryFinding()
-	if f == nil {
-		say("Result", p.summaryBesideRows())
-		say("First", p.stopWarning())
-		say("Note", p.missingGroupsNote())
-		if q := p.report.OpenQuestion; q != nil {
-			say("Likely", strings.Join(q.LikelyCauses, "; or "))
-			return append(out, briefLine{"Decide", p.clean(q.Command)})
-		}
-		if again := cmp.Or(p.waitCommand(), p.recordsCommand()); again != "" {
-			out = append(out, briefLine{"Verify", p.clean(again)})
-		}
-		if notChecked := p.mainNotChecked(); len(notChecked) > 0 {
-			say("Not checked", notChecked[0].Why)
-		}
-		return out
-	}
-	say("Problem", strings.TrimSpace(title(f)+". "+p.stopWarning()))
-	say("Cause", p.causeWithSubject(f))
-	if !p.isInGroupsRows(f) {
-		say("Affected", p.affected(f))
-	}
-	risk := f.Consequence
-	if p.failoverSummary() != "" && !p.allGroupsResume() {
-		risk = "on a failover now, " + p.summaryBesideRows()
-	}
-	say("Impact", risk)
-	say("Note", p.missingGroupsNote())
-	if p.showsTargetViews() {
-		for _, line := range p.targetViewLines() {
-			say(line.label, line.text)
-		}
-	}
-	if n := p.report.Workaround; n != nil {
-		out = append(out, briefLine{"For now", p.prose(n.Text) + " " + p.clean(n.Command)}) // no trailing period, so that the command can be pasted
-	}
-	fixes := p.applicableFixes(f)
-	for i, label := range []string{"Fix", "Or"}[:min(2, len(fixes))] {
-		x := fixes[i]
-		text := x.Text
-		for _, st := range x.Steps {
-			for _, kv := range st.Properties {
-				text = strings.TrimRight(text, ". ") + fmt.Sprintf("; `%s = %v`", kv.Name, kv.Value)
-			}
-		}
-		say(label, text)
-	}
-	if n := p.report.Summary.Errors + p.report.Summary.Warnings - 1; n > 0 {
-		say("Also", finding.CountWithNoun(n, "more finding"))
-	}
-	if stop, q := p.report.SuspectedStop, p.report.OpenQuestion; stop != nil && q != nil {
-		out = append(out, briefLine{"Decide", stop.Text + ": " + p.clean(q.Command)})
-	}
-	return append(out, briefLine{"Details", "mm2doctor explain " + f.Code.String()})
+	return heading + ". " + o.headline
 }
 
-// summaryBesideRows leaves out the example, if the rows of the groups have it.
-func (p *printer) summaryBesideRows() string {
-	s := p.report.Summary
-	if !p.hasGroupRows() || s.Example == "" {
-		return s.Text
+// briefLines returns one line for each label. A command ends its line, so that it can be pasted.
+func (p *printer) briefLines(o *overview) (lines []statement) {
+	const longestText = 400
+	for _, x := range o.statements {
+		text := strings.TrimSpace(joinSentences(truncate(x.text, longestText), p.briefSteps(x.steps)) + " " + p.clean(x.command))
+		if last := len(lines) - 1; x.label == "" && lines[last].command == "" {
+			lines[last].text, lines[last].command = joinSentences(lines[last].text, text), x.command
+			continue
+		}
+		lines = append(lines, statement{label: cmp.Or(x.label, statements(lines).lastLabel()), text: text, command: x.command})
 	}
-	text := s.Headline
-	if stop := p.leadingStop(); stop != nil {
-		text = stop.Text + "; " + text
-	}
-	return strings.TrimSuffix(text+"; "+s.Detail, "; ")
-}
-
-// briefChains returns one line for the chain of each group that has one, or else for the stages of each flow.
-func (p *printer) briefChains() (lines []briefLine) {
-	chains := p.shownChains()
-	for i := range chains[:min(len(chains), maxChains)] {
-		v := p.chainView(&chains[i])
+	for _, chain := range o.chains[:min(len(o.chains), maxChains)] {
 		var links []string
-		for _, l := range v.Links {
+		for _, l := range chain.Links {
 			offsets := strings.Join(slices.DeleteFunc([]string{l.OnSource, l.OnTarget}, func(s string) bool { return s == "" }), " -> ")
 			links = append(links, fmt.Sprintf("%s %s (%s)", l.Name, offsets, l.State))
 		}
-		lines = append(lines, briefLine{"Chain", v.Title + ": " + strings.Join(links, ", ")})
-	}
-	if len(lines) > 0 {
-		return lines
-	}
-	flows := p.flowsWithStages()
-	for _, flow := range flows[:min(len(flows), maxChains)] {
-		var stages []string
-		for i := range p.report.Stages {
-			if stage := &p.report.Stages[i]; stage.Flow == flow {
-				stages = append(stages, p.stageName(stage)+" "+statusLabel(p.shownStatus(stage)))
-			}
-		}
-		lines = append(lines, briefLine{"Chain", p.clean(flow) + ": " + strings.Join(stages, ", ")})
+		lines = append(lines, statement{label: term.LabelChain, text: chain.Group + " in " + chain.Partition + ": " + strings.Join(links, ", ")})
 	}
 	return lines
 }
 
-// affected lists the groups that would not resume correctly after a failover. If there are none, it names what the finding is about.
-func (p *printer) affected(f *finding.Finding) string {
-	var names []string
-	for i := range p.report.Groups {
-		if g := &p.report.Groups[i]; g.Outcome != finding.OutcomeResumes && g.Outcome != finding.OutcomeExcluded {
-			names = appendUnique(names, p.clean(g.Group))
+// briefSteps names the steps of a fix with their settings. Their commands are too long for a chat.
+func (p *printer) briefSteps(x *finding.Fix) string {
+	if x == nil {
+		return ""
+	}
+	var steps []string
+	for _, step := range p.listSteps(x, withoutCommands) {
+		text := step.title
+		if len(step.change) > 0 {
+			text += " (`" + p.prose(oneLine(strings.Join(step.change, "; "))) + "`)"
 		}
+		steps = append(steps, text)
 	}
-	if len(names) == 0 {
-		return p.subjectsOf(f)
-	}
-	return fmt.Sprintf("%s of %s (%s)",
-		finding.FormatCount(len(names)), finding.CountWithNoun(max(p.report.Summary.ExpectedGroups, len(names)), "group"), joinFirst(p.Screen, names, 8))
+	return "Steps: " + truncate(strings.Join(steps, "; "), longText) + "."
 }
 
 func briefMarkdown(r *finding.Report) string {
-	p := &printer{Printer: term.Printer{Screen: term.Screen{Unicode: true}}, report: r}
+	p := newPrinter(r, Options{Screen: term.Screen{Unicode: true}})
+	o := p.overview()
 	var b strings.Builder
-	fmt.Fprintf(&b, "\n**%s**\n\n", escapeMarkdown(p.briefHeading()))
-	for _, l := range append(p.briefLines(), p.briefChains()...) {
-		fmt.Fprintf(&b, "- **%s**: %s\n", l.label, escapeMarkdown(l.text))
-	}
-	rows := p.wideRowViews()
-	if len(r.Groups) == 1 && len(rows) == 0 {
-		rows = []rowView{{Groups: r.Groups[0].Group, Outcome: oneLine(truncate(r.Groups[0].Text, 300)), Why: causeLabel(&r.Groups[0])}}
-	}
-	for i, row := range rows {
-		if i == 0 {
-			titles := p.wideRowTitles()
-			fmt.Fprintf(&b, "\n| %s | %s | %s |\n|---|---|---|\n", titles.Groups, escapeMarkdown(titles.Outcome), titles.Why)
+	fmt.Fprintf(&b, "\n**%s**\n", escapeMarkdown(p.briefHeading(o)))
+	for _, table := range o.tables {
+		fmt.Fprintf(&b, "\n| groups | %s | why |\n|---|---|---|\n", escapeMarkdown(table.Title))
+		for _, row := range table.limitedTo(maxWideRows).Rows {
+			fmt.Fprintf(&b, "| %s | %s | %s |\n", escapeMarkdown(row.Names()), escapeMarkdown(row.Outcome), escapeMarkdown(row.Why))
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", escapeMarkdown(row.Groups), escapeMarkdown(row.Outcome), escapeMarkdown(row.Cause()))
 	}
-	return b.String()
+	b.WriteString("\n")
+	for _, line := range p.briefLines(o) {
+		fmt.Fprintf(&b, "- **%s**: %s\n", line.label, escapeMarkdown(line.text))
+	}
+	return strings.ReplaceAll(b.String(), "\u00a0", " ")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -12,10 +13,10 @@ import (
 
 // chainView is a chain with its texts ready for the terminal or the page.
 type chainView struct {
-	Title, Source, Target string
-	Links                 []linkView
-	Question              string
-	Parts                 []partView
+	Group, Partition, Source, Target string
+	Links                            []linkView
+	Question                         string
+	Parts                            []partView
 }
 
 type linkView struct {
@@ -25,11 +26,11 @@ type linkView struct {
 
 type partView struct{ Change, Text string }
 
-func (l linkView) PageState() pageState {
+func (l linkView) Mark() answer.State {
 	if l.State == finding.LinkIdle {
-		return stateNeutral
+		return answer.Neutral
 	}
-	return pageState(l.State)
+	return answer.State(l.State)
 }
 
 // maxChains is how many groups get their chain without -v.
@@ -37,13 +38,13 @@ const maxChains = 3
 
 func (p *printer) chainView(c *finding.Chain) chainView {
 	id := mm2.ParseFlowID(c.Flow)
-	v := chainView{Source: p.clean(id.Source), Target: p.clean(id.Target)}
-	v.Title = p.clean(fmt.Sprintf("%s in %s-%d", c.Group, c.Topic, c.Partition))
+	v := chainView{Group: p.clean(c.Group), Source: p.clean(id.Source), Target: p.clean(id.Target)}
+	v.Partition = p.clean(fmt.Sprintf("%s-%d", c.Topic, c.Partition))
 	if c.TargetTopic != c.Topic && c.TargetTopic != "" {
-		v.Title += p.clean(fmt.Sprintf(" -> %s-%d", c.TargetTopic, c.Partition))
+		v.Partition += p.clean(fmt.Sprintf(" -> %s-%d", c.TargetTopic, c.Partition))
 	}
 	if c.OtherPartitions > 0 {
-		v.Title += fmt.Sprintf(", one of its %s partitions", finding.FormatCount(c.OtherPartitions+1))
+		v.Partition += fmt.Sprintf(", 1 of %s", finding.FormatCount(c.OtherPartitions+1))
 	}
 
 	link := func(name string, l finding.Link) linkView {
@@ -64,28 +65,30 @@ func (p *printer) chainView(c *finding.Chain) chainView {
 	return v
 }
 
-// shownChains leaves out those of pasted output that lacks an end of the chain, since they would be mostly question marks.
+// shownChains returns the chains for whoever names a group, asks for details, or has pasted the numbers.
 func (p *printer) shownChains() []finding.Chain {
+	if p.report.Summary.HasNamedGroups || p.opts.Verbose || p.report.PastedInputs.IsOffline() {
+		return p.completeChains()
+	}
+	return nil
+}
+
+// completeChains leaves out those of pasted output that lacks an end of the chain, since they would be mostly question marks.
+func (p *printer) completeChains() []finding.Chain {
+	isPasted := p.report.PastedInputs.IsOffline()
 	return slices.DeleteFunc(slices.Clone(p.report.Chains), func(c finding.Chain) bool {
-		return p.report.PastedInputs.IsOffline() && (c.SourceCommit.Source.Unknown() || c.TargetCommit.Target.Unknown())
+		return isPasted && (c.SourceCommit.Source.Unknown() || c.TargetCommit.Target.Unknown())
 	})
 }
 
-// chainsReplaceStages reports whether the chains cover every group of the report, and so say what the stages would.
-func (p *printer) chainsReplaceStages() bool {
-	count := len(p.shownChains())
-	return 0 < count && count <= maxChains
-}
-
-func (p *printer) printChains() {
-	chains := p.shownChains()
+func (p *printer) printChains(chains []chainView) {
 	if len(chains) > maxChains && !p.opts.Verbose {
-		p.printChain(p.chainView(&chains[0]))
-		p.Line(fmt.Sprintf("-v shows the chains of %s more groups", finding.FormatCount(len(chains)-1)))
+		p.printChain(chains[0])
+		p.Field("", fmt.Sprintf("-v shows the chains of %s more groups.", finding.FormatCount(len(chains)-1)))
 		return
 	}
-	for i := range chains {
-		p.printChain(p.chainView(&chains[i]))
+	for _, chain := range chains {
+		p.printChain(chain)
 	}
 }
 
@@ -94,54 +97,27 @@ func (p *printer) printChain(v chainView) {
 	header := linkView{
 		OnSource: "on " + p.Screen.TruncateMiddle(v.Source, maxAliasWidth),
 		OnTarget: "on " + p.Screen.TruncateMiddle(v.Target, maxAliasWidth),
+		Note:     v.Partition,
 	}
-	rows, width := append([]linkView{header}, v.Links...), 0
-	for _, row := range rows {
+	if len(p.report.Groups) > 1 {
+		header.Note = v.Group + " in " + v.Partition
+	}
+	width := 0
+	for _, row := range append([]linkView{header}, v.Links...) {
 		width = max(width, term.DisplayWidth(row.OnSource), term.DisplayWidth(row.OnTarget))
 	}
-	if !p.omits(omitWorkaround) {
-		p.Blank()
+	offsets := func(l linkView) string { return padLeft(l.OnSource, width+2) + padLeft(l.OnTarget, width+2) }
+	p.printCellsAndNote(p.InMargin(term.LabelChain)+term.Spaces(3+p.Screen.SymbolWidth()+nameWidth-term.Margin)+offsets(header), header.Note)
+	for _, l := range v.Links { // indented, or an ASCII mark would look like a verdict
+		p.printCellsAndNote("  "+p.mark(l.Mark())+" "+term.PadRight(l.Name, nameWidth)+offsets(l), l.Note)
 	}
-	p.field("Chain", v.Title)
-	for _, row := range rows {
-		cells := term.PadRight(row.Name, nameWidth) + padLeft(row.OnSource, width+2) + padLeft(row.OnTarget, width+2)
-		p.printCellsAndNote("  "+p.linkMark(row.State)+" "+cells, row.Note) // indented, or an ASCII mark would look like a verdict
-	}
-	if len(v.Parts) == 0 {
-		return
-	}
-	p.HangingIndent("  ", 2, v.Question+":")
-	width = 0
+	var parts []string
 	for _, part := range v.Parts {
-		width = max(width, term.DisplayWidth(part.Change))
+		parts = append(parts, part.Change+"\u00a0"+part.Text)
 	}
-	for _, part := range v.Parts {
-		p.printCellsAndNote(padLeft(part.Change, width+4), part.Text)
+	if len(parts) > 0 {
+		p.HangingIndent("  ", 2, "Between the commits: "+strings.Join(parts, "; "))
 	}
-}
-
-const minNoteWidth = 20
-
-// printCellsAndNote puts the note on a line of its own if there is too little room beside the cells.
-func (p *printer) printCellsAndNote(cells, note string) {
-	indent := term.DisplayWidth(stripColors(cells)) + 2
-	if note != "" && indent+minNoteWidth <= p.Screen.TextWidth() {
-		p.HangingIndent(cells+"  ", indent, note)
-		return
-	}
-	p.Line(strings.TrimRight(cells, " "))
-	p.field("", note)
-}
-
-func (p *printer) linkMark(state finding.LinkState) string {
-	switch state {
-	case "":
-		return term.PadRight("", p.Screen.SymbolWidth())
-	case finding.LinkIdle:
-		return term.PadRight(finding.LabelNothingChecked, p.Screen.SymbolWidth())
-	}
-	_, symbol := statusStyle(string(state))
-	return p.Screen.RenderSymbol(symbol)
 }
 
 func padLeft(text string, width int) string {

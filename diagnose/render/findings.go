@@ -99,7 +99,9 @@ func (p *printer) printFinding(f *finding.Finding) {
 	}
 	p.label("observed", formatObserved(p.Screen, f.Observed))
 	p.label("log", p.prose(f.Log))
-	p.printLogClues(p.label, "repeats", f.Recurring)
+	for _, clue := range f.Recurring {
+		p.label("repeats", p.clean(describeLogClue(clue)))
+	}
 	p.label("suspect", p.prose(f.Suspect))
 	p.label("cause", p.prose(f.Cause))
 	for i := range f.CausedBy {

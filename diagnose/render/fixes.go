@@ -28,12 +28,12 @@ func (p *printer) applicableFixes(f *finding.Finding) (fixes []*finding.Fix) {
 
 // LeadingFix returns the fix that the text report leads with, or nil, and one line that names the problem it solves.
 func LeadingFix(r *finding.Report) (fix *finding.Fix, problem string) {
-	p := &printer{report: r}
-	f := p.primaryFinding()
+	p := newPrinter(r, Options{})
+	f := p.answer.Lead
 	if f == nil || len(f.Fixes) == 0 {
 		return nil, ""
 	}
-	return p.applicableFixes(f)[0], strings.TrimPrefix(f.Flow+": ", ": ") + title(f) + " (" + f.ID + ")"
+	return p.applicableFixes(f)[0], strings.TrimPrefix(f.Flow+": ", ": ") + p.answer.Headline(f) + " (" + f.ID + ")"
 }
 
 func (p *printer) printFixes(f *finding.Finding) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
@@ -19,6 +20,21 @@ import (
 func diagnoseLivedIn(t *testing.T, name string) *finding.Report {
 	t.Helper()
 	r, _ := engine.Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/lived-in/"+name+".json.gz"), engine.Options{Command: "diagnose"})
+	return r
+}
+
+// screenRows is the height that a report may have, if the prompt is to fit below it.
+const screenRows = term.StandardRows - 1
+
+func rowsOf(r *finding.Report) []rowView { return newPrinter(r, Options{}).rowTables()[0].Rows }
+
+func withWarnings(r *finding.Report) *finding.Report {
+	for _, entry := range finding.Codes {
+		if slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Code == entry.Code.String() }) {
+			r.Findings = append(r.Findings, finding.Finding{Code: entry.Code, CodeText: entry.Code.String(), Severity: finding.Warning,
+				Subject: finding.Subject{Topic: "orders"}})
+		}
+	}
 	return r
 }
 
@@ -54,13 +70,12 @@ func multiplied(r *finding.Report) *finding.Report {
 func TestHundredsOfGroupsFitTheScreen(t *testing.T) {
 	for _, name := range []string{"healthy", "new-group", "backfill-and-excluded-topic", "paused-260s-files"} {
 		r := multiplied(diagnoseLivedIn(t, name))
-		p, err := fittedReport(r, standardScreen)
-		if err != nil || p.rows() > screenRows {
-			t.Errorf("%s: %v, %d rows:\n%s", name, err, p.rows(), p.String())
+		if got := text(t, r, standardScreen); bytes.Count(got, []byte("\n")) > screenRows {
+			t.Errorf("%s is too long:\n%s", name, got)
 		}
 		shown := 0
-		for _, row := range p.shownRows() {
-			if row.state != stateNeutral {
+		for _, row := range rowsOf(r) {
+			if row.Outcome != effectTexts[answer.NotSynced] {
 				shown += row.total
 			}
 		}
@@ -81,11 +96,11 @@ func TestRowsAreInTheOrderOfHarm(t *testing.T) {
 		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, Code: "MM2D-404"},
 	}
 	var got []string
-	for _, row := range (&printer{report: r}).wideRowViews() {
+	for _, row := range rowsOf(withWarnings(r)) {
 		got = append(got, row.sentence())
 	}
 	want := []string{
-		"ahead: skips 7 records; offset is too high (MM2D-404)",
+		"ahead: skips 7 records", // the headline has its cause
 		"new: no offset yet; new; not discovered yet",
 		"stopped: 7 duplicates; checkpoints are late",
 		"frozen: 7 duplicates; offset far behind (MM2D-402)",
@@ -96,7 +111,7 @@ func TestRowsAreInTheOrderOfHarm(t *testing.T) {
 	}
 }
 
-func TestEveryFormatHasTheRowsAndTheChain(t *testing.T) {
+func TestEveryFormatHasTheRowsAndTheFix(t *testing.T) {
 	r := diagnoseLivedIn(t, "backfill-and-excluded-topic")
 	var brief, markdown, page bytes.Buffer
 	err := errors.Join(WriteBrief(&brief, r, Options{}), WriteMarkdown(&markdown, FindingsFromReport(r, finding.Error, 0), Options{}),
@@ -105,7 +120,7 @@ func TestEveryFormatHasTheRowsAndTheChain(t *testing.T) {
 		t.Fatal(err)
 	}
 	for format, got := range map[string]string{"brief": brief.String(), "markdown": markdown.String(), "html": page.String()} {
-		for _, want := range []string{"13,605 duplicates", "offset far behind (MM2D-402)", "lacks audit-log", "is reset", "group offsets"} {
+		for _, want := range []string{"13,605 duplicates", "frozen (MM2D-402)", "lacks audit-log", "not affected", "mm2doctor follow"} {
 			if !strings.Contains(got, want) {
 				t.Errorf("%s lacks %q", format, want)
 			}
@@ -138,8 +153,8 @@ func TestRowsKeepWhatIsWorstOfEachGroup(t *testing.T) {
 		{Group: "audit", Outcome: finding.OutcomePending, Duplicates: some, ExcludedTopics: []string{"audit-log"}},
 	}
 	var got []string
-	for _, row := range (&printer{report: r}).wideRowViews() {
-		got = append(got, row.Groups+": "+row.Outcome)
+	for _, row := range rowsOf(withWarnings(r)) {
+		got = append(got, row.Names()+": "+row.Outcome)
 	}
 	want := []string{"ahead: skips 7 records", "cut-off: 900+ records not replicated", "tested: may skip up to 9 records", "audit: lacks audit-log"}
 	if !slices.Equal(got, want) {
@@ -148,15 +163,16 @@ func TestRowsKeepWhatIsWorstOfEachGroup(t *testing.T) {
 }
 
 func TestShortScreenKeepsFaultyGroupsApartFromSoundOnes(t *testing.T) {
-	var rows []*groupsRow
-	for i, h := range []harm{losesRecords, lacksOffset, lacksOffset, hasStopped, isUnknown, lacksTopic, resumes, isLeftOut} {
-		rows = append(rows, &groupsRow{verdictOnGroups: verdictOnGroups{harm: h}, groups: []string{fmt.Sprint(i)}, total: 1})
+	var table rowTable
+	states := []answer.State{answer.Broken, answer.Broken, answer.Degraded, answer.Unknown, answer.Pending, answer.Degraded, answer.OK, answer.Neutral}
+	for i, state := range states {
+		table.Rows = append(table.Rows, rowView{State: state, groups: []string{fmt.Sprint(i)}, total: 1})
 	}
-	var got [][]string
-	for _, row := range mergeMildRows(rows, maxGroupsRows) {
-		got = append(got, row.groups)
+	var got []string
+	for _, row := range table.limitedTo(maxTerminalRows).Rows {
+		got = append(got, fmt.Sprint(row.groups, row.State))
 	}
-	if fmt.Sprint(got) != "[[0] [1] [2] [3] [4 5] [6 7]]" {
+	if fmt.Sprint(got) != "[[0]broken [1]broken [2]degraded [3]unknown [4 5]degraded [6 7]neutral]" {
 		t.Errorf("got %v", got)
 	}
 }
@@ -170,8 +186,15 @@ func TestSharedRowBeginsWithItsLargestPartAndLeavesOutAGroupThatLacksATopic(t *t
 	}
 	r.Groups = r.Groups[len(r.Groups)-7:]
 	r.Groups[6].ExcludedTopics = []string{"trace"}
-	rows := (&printer{report: r}).wideRowViews()
-	if len(rows) != 2 || !strings.HasPrefix(rows[0].Groups, "app-2, ") || rows[1].sentence() != "app-6: 6 duplicates; sync is disabled (MM2D-301); lacks trace" {
+	rows := rowsOf(withWarnings(r))
+	if len(rows) != 2 || !strings.HasPrefix(rows[0].Names(), "app-2, ") || rows[1].sentence() != "app-6: 6 duplicates; lacks trace" {
 		t.Errorf("got %+v", rows)
+	}
+}
+
+func TestMergedRowSaysThatRecordsAreLost(t *testing.T) {
+	table := rowTable{Rows: slices.Repeat([]rowView{{State: answer.Broken, groups: []string{"g"}, total: 1, losesRecords: true}}, 9)}
+	if got := table.limitedTo(2).Rows[1].sentence(); got != "g, g, g, g, g, g +2: some lose records; see --show-groups" {
+		t.Errorf("got %q", got)
 	}
 }

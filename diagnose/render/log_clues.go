@@ -7,14 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// printLogClues prints one labelled field for all the messages.
-func (p *printer) printLogClues(printField func(label, text string), label string, clues []finding.LogClue) {
-	for _, clue := range clues {
-		printField(label, p.clean(describeLogClue(clue)))
-		label = ""
-	}
-}
-
 func describeLogClue(clue finding.LogClue) string {
 	text := strings.TrimSpace(clue.Level + " " + clue.Logger[strings.LastIndexByte(clue.Logger, '.')+1:])
 	if clue.Text != "" {

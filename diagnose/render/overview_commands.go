@@ -45,8 +45,7 @@ func (p *printer) verifyCommand(f *finding.Finding) string {
 	if fix.NewInput != "" {
 		command += " " + finding.ShellQuote(fix.NewInput)
 	}
-	needsRecords := slices.ContainsFunc(fix.Steps, func(step finding.FixStep) bool { return step.SetsExactOffsets })
-	if needsRecords && !p.opts.HasComparedRecords {
+	if setsExactOffsets(fix) && !p.opts.HasComparedRecords {
 		command += " --records"
 	}
 	if fix.WaitSeconds > 0 {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -12,52 +13,50 @@ import (
 
 const scriptFlag = "-o script=fix.sh"
 
-// printAction prints the leading fix in full, how to verify it, and then what else could be done.
-func (p *printer) printAction(f *finding.Finding) {
+// sayFixes gives the leading fix in full, what else could be done, and how to verify the result.
+func (p *printer) sayFixes(s *statements, f *finding.Finding) {
 	fixes := p.applicableFixes(f)
-	if len(fixes) > 0 {
-		p.printLeadingFix(fixes[0])
-		p.printVerification(f, fixes[0])
-		p.field("Or", p.prose(fixes[0].Parts.Alternative))
+	if len(fixes) == 0 {
+		p.sayWorkaround(s)
+		s.add(statement{label: term.LabelVerify, command: p.recordsCommand()})
+		return
 	}
-	// A workaround would need the source, so it must not displace the failover.
-	offersFailover := len(fixes) > 1 && FailoverAdviceIn(f) != ""
-	asksForProduction := len(fixes) > 1 && answersProduction(fixes[1])
-	if offersFailover || asksForProduction || len(fixes) > 1 && p.report.Workaround == nil {
-		p.printAlternative(f, fixes[1])
+	p.sayLeadingFix(s, fixes[0])
+	s.say(term.LabelOr, p.prose(fixes[0].Parts.Alternative))
+	// A workaround would need the source, and must not be taken before the question of production is answered.
+	isOpenChoice := len(fixes) > 1 && (FailoverAdviceIn(f) != "" || answersProduction(fixes[1]))
+	row := p.answer.RowOf(f)
+	isAnotherWay := row != nil && row.Harm != answer.LosesRecords && !setsExactOffsets(fixes[0]) // the fix of a skip sets the offsets
+	offersWorkaround := p.report.Workaround != nil && isAnotherWay && !isOpenChoice
+	for i, x := range fixes[1:] {
+		if isWorkaround := offersWorkaround && setsExactOffsets(x); p.showsAllCommands || i == 0 && !isWorkaround {
+			s.add(p.alternative(f, x))
+		}
 	}
-	if !offersFailover && !asksForProduction {
-		p.printWorkaround()
+	if offersWorkaround {
+		p.sayWorkaround(s)
 	}
+	s.add(p.verification(f, fixes[0]))
 }
 
-func (p *printer) printLeadingFix(x *finding.Fix) {
+func (p *printer) sayLeadingFix(s *statements, x *finding.Fix) {
 	text := x.TextWithout(x.Parts.Alternative)
-	rest, hasParaphrase := strings.CutPrefix(text, x.Parts.Paraphrase)
-	isSaidBySteps := hasParaphrase && x.Parts.Paraphrase != "" || text == ""
-	if isSaidBySteps && len(x.Steps) > 0 && !isShownAsScript(x) && !p.opts.Verbose {
-		p.printStepsAsFix(x)
-		p.field("", p.prose(strings.TrimSpace(rest)))
-		return
+	switch rest, hasParaphrase := strings.CutPrefix(text, x.Parts.Paraphrase); {
+	case len(x.Steps) == 0:
+		s.say(term.LabelFix, p.prose(text))
+	case hasParaphrase && x.Parts.Paraphrase != "":
+		s.add(statement{label: term.LabelFix, steps: x})
+		s.say(term.LabelFix, p.prose(strings.TrimSpace(rest)))
+	default:
+		s.add(statement{label: term.LabelFix, text: p.prose(text), steps: x})
 	}
-	p.field("Fix", p.prose(text))
-	if isShownAsScript(x) {
-		p.printSteps(overviewLabelWidth, x, withoutCommands)
-		p.printWayToScript()
-		return
+	switch {
+	case !isShownAsScript(x) || p.showsAllCommands:
+	case p.opts.SameInputCommand == "":
+		s.say(term.LabelFix, "For a script with these steps, give the same input again, and add "+nbsp(scriptFlag))
+	default:
+		s.add(statement{label: term.LabelFix, command: p.opts.SameInputCommand + " " + scriptFlag + "   # as a script"})
 	}
-	steps := p.listSteps(x, withPlainCommands)
-	if repeatsText := len(steps) == 1 && steps[0].hasOnlyTitle() && !x.Steps[0].Destructive; !repeatsText {
-		p.printSteps(overviewLabelWidth, x, withPlainCommands)
-	}
-}
-
-// printStepsAsFix puts the label into the margin of the first step.
-func (p *printer) printStepsAsFix(x *finding.Fix) {
-	steps := &printer{Printer: term.Printer{Screen: p.Screen}, opts: p.opts, report: p.report, omitted: p.omitted}
-	steps.printSteps(overviewLabelWidth, x, withPlainCommands)
-	p.WriteString(p.Screen.ApplyStyle(term.StyleBold, term.PadRight("Fix", overviewLabelWidth)))
-	p.WriteString(strings.TrimLeft(steps.String(), " \n"))
 }
 
 // maxPlainCommands is the number of commands that are still easier to paste than to run as a script.
@@ -68,80 +67,52 @@ func isShownAsScript(x *finding.Fix) bool {
 	return x.NeedsScript() || len(commands) > maxPlainCommands || len(x.Steps) > maxListedSteps
 }
 
-func (p *printer) printWayToScript() {
-	if p.opts.SameInputCommand == "" {
-		p.field("Script", "Give the same input again, and add "+nbsp(scriptFlag))
-		return
-	}
-	p.commandField("Script", p.opts.SameInputCommand+" "+scriptFlag)
-}
-
-func (p *printer) printVerification(f *finding.Finding, x *finding.Fix) {
+func (p *printer) verification(f *finding.Finding, x *finding.Fix) statement {
 	if command := p.verifyCommand(f); command != "" {
-		p.commandField("Verify", command)
-		return
+		return statement{label: term.LabelVerify, command: command}
 	}
 	text := "Run mm2doctor diagnose on new data"
 	if x.WaitSeconds > 0 {
 		text += ", " + finding.FormatAge(int64(x.WaitSeconds)*1000) + " after the fix"
 	}
-	p.field("Verify", text+".")
+	return statement{label: term.LabelVerify, text: text + "."}
 }
 
-// printAlternative describes a second fix without its commands, which could be taken for those of the first. The
+// alternative describes a second fix without its commands, which could be taken for those of the first. The
 // exception is the failover from an unreachable cluster: the first fix has no steps then, and may be impossible.
 // The two answers to a disputed move are equals too, as are those to the question which side is production.
-func (p *printer) printAlternative(f *finding.Finding, x *finding.Fix) {
-	isFailover := FailoverAdviceIn(f) != "" && len(f.Fixes[0].Steps) == 0 && len(x.Steps) > 0
+func (p *printer) alternative(f *finding.Finding, x *finding.Fix) statement {
+	or := statement{label: term.LabelOr, text: p.prose(x.Text)}
+	isFailover := FailoverAdviceIn(f) != "" && len(f.Fixes[0].Steps) == 0
+	hasCommand := slices.ContainsFunc(x.Steps, func(st finding.FixStep) bool { return st.PlainCommand() != "" })
 	switch {
-	case isFailover, f.Code == codes.MoveDisputed && len(x.Steps) > 0:
-		p.field("Or", p.prose(x.Text))
-		p.command(overviewLabelWidth, x.Steps[0].PlainCommand())
-	case answersProduction(x):
-		p.field("Or", p.prose(x.Text))
-		if slices.ContainsFunc(x.Steps, func(st finding.FixStep) bool { return st.PlainCommand() != "" }) {
-			p.printSteps(overviewLabelWidth, x, withPlainCommands)
-		}
-	case p.omits(omitAlternatives), slices.ContainsFunc(x.Steps, isDestructive): // its text alone may not say what it destroys
-		p.field("Or", "For other cases, see "+nbsp(explainCommand(f)+" --full"))
-	default:
-		p.field("Or", p.prose(x.Text))
+	case len(x.Steps) == 0:
+	case isFailover, f.Code == codes.MoveDisputed:
+		or.command = x.Steps[0].PlainCommand()
+	case answersProduction(x) && hasCommand, p.showsAllCommands:
+		or.steps = x
+	case slices.ContainsFunc(x.Steps, isDestructive):
+		or.text = "See -v for another case, whose fix deletes something." // its text alone may not say what
 	}
+	return or
 }
 
 func answersProduction(x *finding.Fix) bool {
 	return slices.ContainsFunc(x.OnlyIf, gate.Condition.IsAboutProduction)
 }
 
-func explainCommand(f *finding.Finding) string {
-	return "mm2doctor explain " + strings.TrimPrefix(f.Code.String(), "MM2D-")
+func setsExactOffsets(x *finding.Fix) bool {
+	return slices.ContainsFunc(x.Steps, func(step finding.FixStep) bool { return step.SetsExactOffsets })
 }
 
-// printWorkaround prints the command that confirms the offsets by comparing records or, if none is needed, the report's
-// workaround.
-func (p *printer) printWorkaround() {
-	switch again, workaround := p.recordsCommand(), p.report.Workaround; {
-	case again != "":
-		p.commandField("Confirm", again)
-	case workaround == nil, p.isPartOfFix(workaround), p.omits(omitWorkaround) && p.hasFixWithSteps():
-	case p.omits(omitAlternatives):
-		p.commandField("For now", workaround.Command)
-	default:
-		p.field("For now", p.prose(workaround.Text))
-		p.commandLine(workaround.Command)
+// sayWorkaround offers to set the offsets before the cause is fixed.
+func (p *printer) sayWorkaround(s *statements) {
+	workaround, label := p.report.Workaround, term.LabelFix
+	if workaround == nil {
+		return
 	}
-}
-
-// isPartOfFix reports whether the fix of the only fault already shows the workaround's command.
-func (p *printer) isPartOfFix(workaround *finding.FixStep) bool {
-	fix, _ := LeadingFix(p.report)
-	if s := p.report.Summary; fix == nil || isShownAsScript(fix) || s.Errors+s.Warnings != 1 {
-		return false
+	if slices.ContainsFunc(*s, func(x statement) bool { return x.label == term.LabelFix }) {
+		label = term.LabelOr
 	}
-	return slices.ContainsFunc(fix.Steps, func(st finding.FixStep) bool { return strings.HasPrefix(st.Command, workaround.Command+" ") })
-}
-
-func (p *printer) hasFixWithSteps() bool {
-	fix, _ := LeadingFix(p.report)
-	return fix != nil && len(fix.Steps) > 0
+	s.add(statement{label: label, command: workaround.Command + "   # to fail over now"})
 }

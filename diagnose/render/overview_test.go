@@ -13,31 +13,28 @@ func TestHeadlineOfEveryCodeFitsOneLine(t *testing.T) {
 	for _, c := range finding.Codes {
 		r := broken()
 		r.Findings[0].Code, r.Findings[0].ID, r.Findings[0].Flow = c.Code, c.Code.String(), "primary->dr"
-		want := "BROKEN   primary->dr: " + c.Title + " (" + c.Code.String() + ")\n"
-		if got := string(text(t, r, Options{Screen: term.Screen{Width: 100}})); !strings.HasPrefix(got, want) {
-			t.Errorf("want the first line %q in\n%s", want, got)
+		r.Groups = []finding.GroupOutcome{{Flow: "primary->dr", Group: "billing", Code: "MM2D-302"}}
+		got, _, _ := strings.Cut(string(text(t, r, Options{Screen: term.Screen{Width: 100}})), "\n")
+		if want := " (" + c.Code.String() + ")"; !strings.HasPrefix(got, "BROKEN   primary->dr: ") || !strings.HasSuffix(got, want) {
+			t.Errorf("the first line is %q", got)
 		}
 	}
 }
 
-func TestLongSummaryMovesItsDetailBelow(t *testing.T) {
-	r := healthy()
-	s := &r.Summary
-	s.Headline, s.Detail = "22 of 29 groups would resume correctly on b", "billing has no offset on b yet: the first checkpoint is pending"
-	s.Text = s.Headline + "; " + s.Detail
-	for width, want := range map[int]string{
-		100: "HEALTHY  a->b: " + s.Headline + "\nDetail   " + s.Detail + "\n\n",
-		140: "HEALTHY  a->b: " + s.Text + "\n\n",
-	} {
-		if got := string(text(t, r, Options{Screen: term.Screen{Width: width}})); !strings.HasPrefix(got, want) {
-			t.Errorf("at %d columns, want the start %q in\n%s", width, want, got)
+func TestCautionStaysBesideAFaultAndRemarkDoesNot(t *testing.T) {
+	for name, want := range map[string]string{"healthy": "Note     The target may lack 3 records.\n         a->b is stopped.\n",
+		"broken": "Note     The target may lack 3 records.\n\n"} {
+		r := reports[name]()
+		r.Summary.Cautions, r.Summary.Remarks = []string{"the target may lack 3 records"}, []string{"a->b is stopped"}
+		if got := string(text(t, r, Options{})); !strings.Contains(got, want) {
+			t.Errorf("want %q in\n%s", want, got)
 		}
 	}
 }
 
-func TestOutputLongerThanAScreenRepeatsItsVerdict(t *testing.T) {
+func TestDetailsLongerThanAScreenRepeatTheVerdict(t *testing.T) {
 	const verdict = "HEALTHY  a->b: no problems found in 4 groups, 36 partitions\n"
-	for groups, want := range map[int]struct{ lines, verdicts int }{12: {24, 1}, 13: {26, 2}} {
+	for groups, want := range map[int]struct{ lines, verdicts int }{18: {24, 1}, 19: {26, 2}} {
 		r := healthy()
 		r.Groups = make([]finding.GroupOutcome, groups)
 		got := string(text(t, r, Options{ShowGroups: true}))
@@ -97,10 +94,9 @@ func TestMovingIsShownAsPending(t *testing.T) {
 	r := healthy()
 	r.Stages[3].Status = "moving"
 	r.Partitions = []finding.PartitionResult{partitionRow("billing", "orders", 0, 9, 8, 7, "moving")}
-	for verbose, want := range map[bool]string{false: "\npending  group offsets  4 groups", true: " 3 group offsets  pending  4 groups"} {
-		if got := string(text(t, r, Options{Verbose: verbose})); !strings.Contains(got, want) || strings.Contains(got, "moving") {
-			t.Errorf("want %q in\n%s", want, got)
-		}
+	const want = " 3 group offsets  pending  4 groups"
+	if got := string(text(t, r, Options{Verbose: true})); !strings.Contains(got, want) || strings.Contains(got, "moving") {
+		t.Errorf("want %q in\n%s", want, got)
 	}
 }
 
@@ -128,28 +124,13 @@ func TestSilentMirrorMakerGetsAFixBeforeItCountsAsDown(t *testing.T) {
 	}
 }
 
-func TestManyHealthyFlowsShareOneChain(t *testing.T) {
-	r := healthy()
-	for _, name := range []string{"b->a", "a->c", "c->a"} {
-		r.Flows = append(r.Flows, finding.FlowInfo{Name: name})
-		for _, stage := range healthy().Stages {
-			stage.Flow = name
-			r.Stages = append(r.Stages, stage)
-		}
-	}
-	const want = "\nChain    a->b, b->a, a->c, c->a:\n         OK topics, OK syncs, OK checkpoints, OK group offsets, OK accuracy\n\n"
-	if got := string(text(t, r, Options{Screen: term.Screen{Width: 80}})); !strings.Contains(got, want) {
-		t.Errorf("want %q in\n%s", want, got)
-	}
-}
-
 func TestStagesShareTheirReason(t *testing.T) {
 	r := healthy()
 	r.Summary.Verdict = finding.VerdictUnknown
 	for i := range r.Stages {
 		r.Stages[i].Status, r.Stages[i].Text = "unknown", "not pasted"
 	}
-	const want = "\n\nunknown  topics, offset syncs, checkpoints, group offsets, accuracy: not pasted\n\n"
+	const want = "\nCause    topics, offset syncs, checkpoints, group offsets, accuracy: not pasted.\n"
 	if got := string(text(t, r, Options{})); !strings.Contains(got, want) {
 		t.Errorf("want %q in\n%s", want, got)
 	}

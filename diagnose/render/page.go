@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -106,8 +107,8 @@ type page struct {
 	HasPlots       bool
 	Findings       excerpt[pageFinding]
 	Outcomes       []outcomeCount
-	Rows           []rowView
-	RowTitles      rowView
+	Tables         []rowTable
+	Statements     []pageField
 	Groups         excerpt[groupRow]
 	Topics         excerpt[topicRow]
 	NotChecked     excerpt[string]
@@ -127,29 +128,17 @@ func excerptOf[From, To any](list []From, most int, convert func(*From) To) exce
 	return out
 }
 
-// pageState selects a colour and a symbol. Its values are class names in page.css.
-type pageState string
+// The values of answer.State are class names in page.css.
+var statesWorstFirst = []answer.State{answer.Broken, answer.Degraded, answer.Unknown, answer.Pending, answer.OK, answer.Neutral}
 
-const (
-	stateBroken   pageState = "broken"
-	stateDegraded pageState = "degraded"
-	stateUnknown  pageState = "unknown"
-	statePending  pageState = "pending"
-	stateOK       pageState = "ok"
-	stateNeutral  pageState = "neutral"
-)
-
-var statesWorstFirst = []pageState{stateBroken, stateDegraded, stateUnknown, statePending, stateOK, stateNeutral}
-
-var stateOfStyle = map[term.Style]pageState{
-	term.StyleError: stateBroken, term.StyleWarning: stateDegraded, term.StyleUnknown: stateUnknown, term.StyleSuccess: stateOK,
-	term.StylePlain: stateNeutral,
+var stateOfStyle = map[term.Style]answer.State{
+	term.StyleError: answer.Broken, term.StyleWarning: answer.Degraded, term.StyleUnknown: answer.Unknown, term.StyleSuccess: answer.OK,
+	term.StylePlain: answer.Neutral,
 }
 
 type pageVerdict struct {
-	State                                pageState
-	Word, Text, Impact, Time, LastActive string
-	Actions                              []pageField
+	State            answer.State
+	Word, Text, Time string
 }
 
 type pageFlow struct {
@@ -160,7 +149,7 @@ type pageFlow struct {
 }
 
 type pageStage struct {
-	State              pageState
+	State              answer.State
 	Name, Status, Text string
 }
 
@@ -172,8 +161,16 @@ func pageStyle() (_ template.CSS, hash string) {
 }
 
 func newPage(r *finding.Report, o PageOptions) *page {
-	p := &printer{Printer: term.Printer{Screen: term.Screen{Unicode: true}}, report: r}
-	p.opts = Options{RerunCommand: o.RerunCommand, HasComparedRecords: o.HasComparedRecords}
+	p := newPrinter(r, Options{Screen: term.Screen{Unicode: true}, RerunCommand: o.RerunCommand, HasComparedRecords: o.HasComparedRecords})
+	p.showsAllCommands = true
+	overview := p.overview()
+	verdict := pageVerdict{State: overview.state, Word: overview.word, Text: overview.headline}
+	if at, isKnown := p.collectedAt(); isKnown {
+		verdict.Time = at.UTC().Format(pageTimeLayout)
+	}
+	for i, table := range overview.tables {
+		overview.tables[i] = table.limitedTo(maxWideRows)
+	}
 	style, styleHash := pageStyle()
 	notChecked := p.describeNotChecked()
 	for i := range r.SkippedGroups {
@@ -185,14 +182,14 @@ func newPage(r *finding.Report, o PageOptions) *page {
 		RefreshSeconds: int((o.Refresh + time.Second - 1) / time.Second),
 		Tool:           p.clean(cmp.Or(r.Tool.Name, "mm2doctor") + " " + r.Tool.Version),
 		Problem:        p.prose(o.Problem),
-		Verdict:        p.pageVerdict(),
+		Verdict:        verdict,
 		Flows:          flows,
-		Chains:         excerptOf(p.shownChains(), maxChains, p.chainView),
+		Chains:         excerptOf(p.completeChains(), maxChains, p.chainView),
 		HasPlots:       slices.ContainsFunc(flows.Items, func(f pageFlow) bool { return len(f.Plots) > 0 }),
-		Findings:       excerptOf(r.Findings, maxPageFindings, p.pageFinding),
+		Findings:       excerptOf(p.otherFindings(), maxPageFindings, p.pageFinding),
 		Outcomes:       countOutcomes(r.Groups),
-		Rows:           p.wideRowViews(),
-		RowTitles:      p.wideRowTitles(),
+		Tables:         overview.tables,
+		Statements:     p.pageStatements(overview.statements),
 		Groups:         p.groupRows(),
 		Topics:         excerptOf(r.LagByTopic(), maxPageRows, p.topicRow),
 		NotChecked:     excerptOf(notChecked, maxPageRows, func(text *string) string { return *text }),
@@ -203,62 +200,6 @@ func newPage(r *finding.Report, o PageOptions) *page {
 // names can differ at either end.
 func (p *printer) pageName(name string) string {
 	return truncate(p.Screen.TruncateMiddle(p.clean(name), longName), 2*longName) // combining marks have no width
-}
-
-const pageHeadlineWidth = 80
-
-// isPageHeadline reports whether the top of the page already has the finding's title.
-func (p *printer) isPageHeadline(f *finding.Finding) bool {
-	if f != p.primaryFinding() {
-		return false
-	}
-	headline, _ := p.headingText(f, pageHeadlineWidth)
-	return strings.Contains(pageText(headline), p.clean(title(f)))
-}
-
-func (p *printer) pageVerdict() pageVerdict {
-	if p.report.Summary.Verdict == "" {
-		return pageVerdict{State: stateUnknown, Word: "UNKNOWN", Text: "nothing could be checked"}
-	}
-	f := p.primaryFinding()
-	word, style := p.verdictLabel()
-	v := pageVerdict{State: stateOfStyle[style], Word: word}
-	if p.isPending() {
-		v.State = statePending
-	}
-	v.Text, v.Impact = p.headingText(f, pageHeadlineWidth)
-	if at, isKnown := p.collectedAt(); isKnown {
-		v.Time = at.UTC().Format(pageTimeLayout)
-	}
-	if warning := p.stopWarning(); warning != "" {
-		v.Actions = append(v.Actions, pageField{Label: "First", Text: warning})
-	}
-	if f != nil {
-		v.Impact = p.prose(p.impact(f))
-		if stop, q := p.report.SuspectedStop, p.report.OpenQuestion; stop != nil && q != nil {
-			v.Actions = append(v.Actions, pageField{Label: "Decide", Text: p.prose(stop.Text + ": " + stop.Why), Code: p.pageCode(q.Command)})
-		}
-	} else {
-		if stop := p.leadingStop(); stop != nil {
-			v.Impact = p.prose(stop.Why)
-		}
-		v.LastActive = p.lastActivity()
-		if q := p.report.OpenQuestion; q != nil {
-			v.Actions = append(v.Actions, pageField{Label: "Likely", Text: p.prose(strings.Join(q.LikelyCauses, "; or "))},
-				pageField{Label: "Decide", Text: p.prose(q.Advice), Code: p.pageCode(q.Command)})
-		} else if again := p.waitCommand(); again != "" {
-			v.Actions = append(v.Actions, pageField{Label: "Wait", Text: pendingImpact, Code: p.pageCode(again)})
-		}
-	}
-	if again := p.recordsCommand(); again != "" {
-		v.Actions = append(v.Actions, pageField{Label: "Confirm", Code: p.pageCode(again)})
-	} else if n := p.report.Workaround; n != nil {
-		v.Actions = append(v.Actions, pageField{Label: "For now", Text: p.prose(n.Text), Code: p.pageCode(n.Command)})
-	}
-	if c := p.report.NextCommand; c != nil {
-		v.Actions = append(v.Actions, pageField{Label: "Next", Text: p.describeNextCommand(c), Code: p.pageCode(c.Command)})
-	}
-	return v
 }
 
 // pageFlows returns the flows, worst first. If the report is empty, it returns the flows that have lag samples or an
@@ -297,7 +238,7 @@ func (p *printer) pageFlows(o PageOptions) (flows []pageFlow) {
 
 // rank returns the position of the flow's worst stage in statesWorstFirst, for sorting.
 func (f *pageFlow) rank() int {
-	return slices.IndexFunc(statesWorstFirst, func(state pageState) bool {
+	return slices.IndexFunc(statesWorstFirst, func(state answer.State) bool {
 		return slices.ContainsFunc(f.Stages, func(s pageStage) bool { return s.State == state })
 	})
 }
@@ -309,20 +250,20 @@ func (p *printer) pageStage(l *finding.StageStatus) pageStage {
 	isCause := func(f finding.Finding) bool {
 		return f.Flow == l.Flow && f.Stage == l.Stage && f.Severity == finding.Error
 	}
-	if i := slices.IndexFunc(p.report.Findings, isCause); i >= 0 && pageState(s.Status) == stateBroken {
+	if i := slices.IndexFunc(p.report.Findings, isCause); i >= 0 && answer.State(s.Status) == answer.Broken {
 		cause := &p.report.Findings[i]
-		s.Text = p.clean(title(cause)) // the stage's own text would only count what works
-		if p.isPageHeadline(cause) {
-			s.Text = "see " + p.clean(cause.ID) + " below"
+		s.Text = p.clean(answer.Title(cause)) // the stage's own text would only count what works
+		if cause == p.answer.Lead {
+			s.Text = "see " + p.clean(cause.ID) + " above"
 		}
 	}
-	switch state := pageState(s.Status); {
+	switch state := answer.State(s.Status); {
 	case slices.Contains(statesWorstFirst, state):
 		s.State = state
 	case l.Label != "":
-		s.State, s.Status = stateNeutral, "nothing to check"
+		s.State, s.Status = answer.Neutral, "nothing to check"
 	default:
-		s.State = stateUnknown
+		s.State = answer.Unknown
 	}
 	return s
 }

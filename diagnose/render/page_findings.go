@@ -3,6 +3,7 @@ package render
 import (
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
@@ -11,7 +12,7 @@ import (
 const maxPageCodeBytes = 16 << 10
 
 type pageFinding struct {
-	State               pageState
+	State               answer.State
 	Severity, ID, Title string
 	Where               string
 	IsOpen              bool
@@ -40,13 +41,31 @@ func (p *printer) pageCode(text string) []pageCode {
 	return []pageCode{{Text: text}}
 }
 
+func (p *printer) pageStatements(all []statement) (fields []pageField) {
+	for _, x := range all {
+		field := pageField{Label: string(x.label), Text: x.text, Code: p.pageCode(x.command)}
+		if x.steps != nil {
+			field.Steps = excerptOf(x.steps.Steps, maxPageRows, p.pageStep)
+		}
+		fields = append(fields, field)
+	}
+	return fields
+}
+
+// otherFindings returns those that the top of the page is not about.
+func (p *printer) otherFindings() (others []finding.Finding) {
+	for i := range p.report.Findings {
+		if f := &p.report.Findings[i]; f != p.answer.Lead {
+			others = append(others, *f)
+		}
+	}
+	return others
+}
+
 func (p *printer) pageFinding(f *finding.Finding) pageFinding {
 	style, _ := severityStyle(f.Severity)
-	out := pageFinding{State: stateOfStyle[style], Severity: f.Severity.String(), ID: p.clean(f.ID), Title: p.clean(title(f))}
-	if p.isPageHeadline(f) {
-		out.Title = "Cause and fix"
-	}
-	out.IsOpen = f.Severity > finding.Info || f == p.primaryFinding()
+	out := pageFinding{State: stateOfStyle[style], Severity: f.Severity.String(), ID: p.clean(f.ID), Title: p.clean(answer.Title(f))}
+	out.IsOpen = f.Severity > finding.Info
 	_, _, out.Where = p.findingHeadingParts(f)
 	add := func(label, text string) {
 		if text != "" {

@@ -4,19 +4,20 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 type groupRow struct {
-	State                             pageState
+	State                             answer.State
 	Name, Flow, Outcome, Text         string
 	Partitions                        int
 	Unreplicated, Duplicates, Skipped string
 }
 
 type topicRow struct {
-	State              pageState
+	State              answer.State
 	Name, Flow, Status string
 	Partitions         int
 	Records, Age       string
@@ -24,19 +25,19 @@ type topicRow struct {
 
 // outcomeCount is the number of groups with one failover outcome, including the groups that do not fit in the table.
 type outcomeCount struct {
-	State  pageState
+	State  answer.State
 	Label  string
 	Groups int
 }
 
-var stateOfOutcome = map[finding.FailoverOutcome]pageState{
-	finding.OutcomeResumes: stateOK, finding.OutcomePending: statePending, finding.OutcomeDuplicates: stateDegraded,
-	finding.OutcomeNoOffset: stateBroken, finding.OutcomeSkipsRecords: stateBroken, finding.OutcomeRecordsMissing: stateBroken,
-	finding.OutcomeWrongTopic: stateBroken, finding.OutcomeExcluded: stateDegraded,
+var stateOfOutcome = map[finding.FailoverOutcome]answer.State{
+	finding.OutcomeResumes: answer.OK, finding.OutcomePending: answer.Pending, finding.OutcomeDuplicates: answer.Degraded,
+	finding.OutcomeNoOffset: answer.Broken, finding.OutcomeSkipsRecords: answer.Broken, finding.OutcomeRecordsMissing: answer.Broken,
+	finding.OutcomeWrongTopic: answer.Broken, finding.OutcomeExcluded: answer.Degraded,
 }
 
-func groupState(g *finding.GroupOutcome) pageState {
-	return cmp.Or(stateOfOutcome[g.Outcome], stateUnknown)
+func groupState(g *finding.GroupOutcome) answer.State {
+	return cmp.Or(stateOfOutcome[g.Outcome], answer.Unknown)
 }
 
 func countOutcomes(groups []finding.GroupOutcome) (counts []outcomeCount) {
@@ -74,10 +75,10 @@ func (p *printer) groupRows() excerpt[groupRow] {
 		row := groupRow{State: groupState(g), Name: p.pageName(g.Group), Flow: p.flowIfSeveral(g.Flow), Outcome: outcomeLabel(g) + problem,
 			Partitions: g.Partitions, Unreplicated: count(g.Unreplicated), Duplicates: count(g.Duplicates), Skipped: count(g.Skipped)}
 		row.Skipped += missingSuffix(p.Screen, g)
-		if row.State != stateOK {
+		if row.State != answer.OK {
 			row.Text = p.prose(g.Text)
 		} else if problem != "" {
-			row.State = stateDegraded
+			row.State = answer.Degraded
 		}
 		return row
 	})
@@ -91,15 +92,15 @@ func (p *printer) flowIfSeveral(flow string) string {
 }
 
 func (p *printer) topicRow(t *finding.TopicLag) topicRow {
-	row := topicRow{State: stateOK, Status: "caught up", Name: p.pageName(t.Topic), Flow: p.flowIfSeveral(t.Flow), Partitions: t.Partitions}
+	row := topicRow{State: answer.OK, Status: "caught up", Name: p.pageName(t.Topic), Flow: p.flowIfSeveral(t.Flow), Partitions: t.Partitions}
 	row.Records, row.Age = formatLag(t)
 	switch {
 	case t.StalledPartitions > 0:
-		row.State, row.Status = stateBroken, finding.CountWithNoun(t.StalledPartitions, "partition")+" stalled"
+		row.State, row.Status = answer.Broken, finding.CountWithNoun(t.StalledPartitions, "partition")+" stalled"
 	case t.UnknownPartitions > 0:
-		row.State, row.Status = stateUnknown, finding.CountWithNoun(t.UnknownPartitions, "partition")+" unknown"
+		row.State, row.Status = answer.Unknown, finding.CountWithNoun(t.UnknownPartitions, "partition")+" unknown"
 	case t.Records.ValueOr(0) > 0:
-		row.State, row.Status = statePending, "behind"
+		row.State, row.Status = answer.Pending, "behind"
 	}
 	return row
 }

@@ -67,12 +67,11 @@ func TestPageOrder(t *testing.T) {
 	r.NotChecked = []finding.NotChecked{{Check: "MM2D-402", Why: "records were not compared"}}
 	samples := map[string][]finding.LagSample{"a->b": minuteSamples(0, 70)}
 	page := pageOf(t, r, PageOptions{Samples: samples, RerunCommand: "mm2doctor diagnose x"})
-	wantPageTexts(t, page, "BROKEN a->b: Offsets cannot be synced", "If you fail over now, audit would skip 12 records",
-		"2026-03-02 14:02:19 UTC",
-		"After a failover", "audit",
-		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken see MM2D-302 below",
+	wantPageTexts(t, page, "BROKEN a->b: a consumer on b blocks the offset sync of group billing (MM2D-302)", "2026-03-02 14:02:19 UTC",
+		"after a failover", "audit skips 12 or more records",
+		"Cause in orders-0: billing has 2 members", "The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
+		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken see MM2D-302 above",
 		"accuracy unknown",
-		"Cause and fix MM2D-302", "Cause billing has 2 members", "Impact The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
 		"skips records: 1 resumes correctly: 2", "audit skips records 3 unknown 0 12+", "billing resumes correctly (MM2D-302)", "app resumes",
 		"a->b in records highest 70", "2026-03-02 14:00 to 14:01 UTC", "a->b in seconds highest 7",
 		"stuck 1 partition stalled 1 70 45 s", "hidden 1 partition unknown 1 unknown unknown", "calm caught up 1 0 0 s",
@@ -85,8 +84,8 @@ func TestPageOrder(t *testing.T) {
 func TestPageShowsTheWorstFlowFirst(t *testing.T) {
 	r := many()
 	slices.Reverse(r.Flows)
-	wantPageTexts(t, pageOf(t, r, PageOptions{}), "a->b source a", "checkpoints broken", "b->a source b", "group offsets degraded",
-		"# mm2.properties a->b.offset.lag.max = 0", "Restart. (destroys data)", "undo: take the two lines out", "excluded: a->b: 9 groups")
+	wantPageTexts(t, pageOf(t, r, PageOptions{}), "# mm2.properties a->b.offset.lag.max = 0", "Restart. (destroys data)",
+		"undo: take the two lines out", "a->b source a", "checkpoints broken", "b->a source b", "group offsets degraded", "excluded: a->b: 9 groups")
 }
 
 func TestPageWithoutClusters(t *testing.T) {
@@ -120,7 +119,7 @@ func TestPageKeepsNamesAsTextAndLoadsNothing(t *testing.T) {
 	r.Groups, r.Lag = []finding.GroupOutcome{{Group: name, Text: name}}, []finding.PartitionLag{{Flow: name, Topic: name}}
 	r.NotChecked = []finding.NotChecked{{Check: name, Why: name, Needs: name}}
 	page := pageOf(t, r, PageOptions{Problem: name, RerunCommand: name, Samples: map[string][]finding.LagSample{name: minuteSamples(1, 2)}})
-	wantPageTexts(t, page, "BROKEN "+shown, "skipped "+shown, "Cause "+shown, "-o json has the exact command "+shown, "lag in time "+shown)
+	wantPageTexts(t, page, "BROKEN "+shown, "Cause", shown, "-o json has the exact command "+shown, "skipped "+shown, "lag in time "+shown)
 	if !utf8.ValidString(page) || stripInvisible(page) != page {
 		t.Error("the page has invalid or invisible characters")
 	}
@@ -147,7 +146,7 @@ func TestPageIsBounded(t *testing.T) {
 	if len(page) >= 2_000_000 {
 		t.Errorf("the page has %d bytes", len(page))
 	}
-	wantPageTexts(t, page, "too long for this page", "9,970 more, not shown", "no usable offset: 10,000", "first<<", "<…<",
+	wantPageTexts(t, page, "too long for this page", "9,969 more, not shown", "no usable offset: 10,000", "first<<", "<…<",
 		"<<49 no usable offset", "9,950 more, not shown", "Topics", "9,950 more, not shown")
 }
 
@@ -185,7 +184,7 @@ func TestPageSaysItsHeadlineOnceAndHasNoBackticks(t *testing.T) {
 	r := broken()
 	r.Findings[0].Cause = "set `a->b.groups = <x>` for group a`b`c"
 	_, body, _ := strings.Cut(pageOf(t, r, PageOptions{}), "<body>")
-	if n := strings.Count(body, "Offsets cannot be synced"); n != 1 {
+	if n := strings.Count(body, "blocks the offset sync"); n != 1 {
 		t.Errorf("the headline is said %d times", n)
 	}
 	if want := "set <code>a-&gt;b.groups = &lt;x&gt;</code> for group a`b`c"; !strings.Contains(body, want) {

@@ -29,12 +29,9 @@ func (p *printer) printPartitionTable() error {
 		}
 		rows = append(rows, x)
 	}
-	differs := func(x *finding.PartitionResult) bool { return x.Status != rows[0].Status }
-	isRepetitive := len(rows) > 3 && !slices.ContainsFunc(rows, differs) && p.primaryFinding() != nil
-	isLikeChain := len(p.shownChains()) == 1 && !slices.ContainsFunc(rows, differs) && !p.needsClues()
-	isLikeRows := p.hasGroupRows() && !p.needsClues() && !p.opts.ShowPartitions
-	isOnlyClue := p.needsClues() && p.primaryFinding() == nil
-	if len(rows) == 0 || !p.opts.Verbose && (isRepetitive || isLikeChain || isLikeRows || p.omits(omitTable) && !isOnlyClue) {
+	// Without a finding, the offsets of pasted output may be the only clue.
+	isOnlyClue := p.needsClues() && p.answer.Lead == nil && len(p.shownChains()) != 1
+	if len(rows) == 0 || !p.opts.Verbose && !p.opts.ShowPartitions && !isOnlyClue {
 		return nil
 	}
 	slices.SortStableFunc(rows, func(a, b *finding.PartitionResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })

@@ -5,96 +5,98 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-const maxNotes = 4
+// needsClues reports whether pasted output leaves several explanations open. The user must then find the values behind
+// each of them in the pasted text.
+func (p *printer) needsClues() bool {
+	return p.report.PastedInputs.IsOffline() && (p.answer.Lead == nil || len(p.report.Findings) > 1)
+}
 
-// pastedEvidence prints the offsets and other values behind each finding, if the user supplied only saved output of Kafka's tools. The user
-// can then find those values in that output. Info findings are included, since they may be the only clues.
-func (p *printer) pastedEvidence() {
-	if !p.report.PastedInputs.IsOffline() || p.opts.Verbose {
-		return
+// describePastedInput returns the notes on files with the output of Kafka's tools, or with logs.
+func (p *printer) describePastedInput() []string {
+	if p.report.PastedInputs == nil {
+		return nil
+	}
+	return append(p.describeClues(), p.describeInputFiles()...)
+}
+
+// describeClues gives the evidence for the other findings, including the info findings, which may be the only clues.
+func (p *printer) describeClues() (notes []string) {
+	if !p.needsClues() || p.opts.Verbose {
+		return nil
 	}
 	for i := range p.report.Findings[:min(len(p.report.Findings), maxOtherFindings)] {
-		f := &p.report.Findings[i]
-		if f == p.primaryFinding() { // the overview has it
-			p.printEffects(f)
-			continue
-		}
-		p.Blank()
-		text := p.prose(f.Cause)
-		if who := p.subjectsOf(f); who != "" {
-			text = who + ": " + text
-		}
-		p.field(f.CodeText, text)
-		p.field("", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "))
-		p.printEffects(f)
-		p.field("", p.prose(f.Log))
-		if fixes := p.applicableFixes(f); len(fixes) > 0 {
-			p.field("", p.prose(fixes[0].Text))
+		if f := &p.report.Findings[i]; f != p.answer.Lead {
+			head := strings.TrimSpace(f.CodeText + " " + describeSubjects(p.Screen, f.Subject, f.Subjects, f.SubjectCount))
+			fix := ""
+			if fixes := p.applicableFixes(f); len(fixes) > 0 {
+				fix = fixes[0].Text
+			}
+			notes = append(notes, joinSentences(head+": "+f.Cause, p.describeObserved(f), f.Log, fix))
 		}
 	}
+	return notes
 }
 
-func (p *printer) printEffects(f *finding.Finding) {
+// describeObserved returns the values behind a finding, and behind those that it explains.
+func (p *printer) describeObserved(f *finding.Finding) string {
+	texts := []string{withPrefix("Seen: ", formatObserved(p.Screen, f.Observed))}
 	for _, effect := range f.Consequences {
-		text := "leads to " + p.clean(effect.Code)
-		if p.subjectsOf(f) == "" && len(effect.Subjects) > 0 && effect.Subjects[0].Topic != "" {
-			text += " in " + p.clean(effect.Subjects[0].Topic) + ":"
+		text := "It leads to " + p.clean(effect.Code)
+		if len(effect.Subjects) > 0 && effect.Subjects[0].Topic != "" {
+			text += " in " + p.clean(effect.Subjects[0].Topic)
 		}
-		p.field("", text+" "+strings.ReplaceAll(formatObserved(p.Screen, effect.Observed), "\u00a0", " "))
+		texts = append(texts, text+withPrefix(": ", formatObserved(p.Screen, effect.Observed)))
 	}
+	return strings.ReplaceAll(joinSentences(texts...), "\u00a0", " ")
 }
 
-// pastedInputs prints how many lines of the user's pasted tool output mm2doctor used, and which command's output would help most next.
-func (p *printer) pastedInputs() {
-	if p.report.PastedInputs == nil {
-		return
-	}
-	p.Blank()
-	var used, idle, lost int64
+// describeInputFiles always has the doubts about the input. Once a fault is found, the rest is left to -v.
+func (p *printer) describeInputFiles() []string {
+	const maxNotes = 4
+	inputs := p.report.PastedInputs
+	var used, ignored, unknown int64
 	var doubts, notes []string
-	for _, t := range p.report.PastedInputs.Files {
-		used, idle, lost = used+t.UsedLines, idle+t.IgnoredLines, lost+t.UnparsedLines
+	for _, t := range inputs.Files {
+		used, ignored, unknown = used+t.UsedLines, ignored+t.IgnoredLines, unknown+t.UnparsedLines
 		if p.opts.Verbose {
 			notes = append(notes, t.File+": "+formatLineCounts(t.UsedLines, t.IgnoredLines, t.UnparsedLines))
 		}
 		for _, n := range t.Notes {
-			place := t.File
-			if n.Line > 0 {
-				place = fmt.Sprintf("%s:%d", t.File, n.Line)
-			}
-			if says := place + ": " + n.Message; n.MissingData {
-				doubts = append(doubts, says)
+			text := fileLocation(p.Screen, finding.Subject{File: t.File, Line: n.Line}) + ": " + n.Message
+			if n.MissingData {
+				doubts = append(doubts, text)
 			} else {
-				notes = append(notes, says)
+				notes = append(notes, text)
 			}
 		}
 	}
-	counts := finding.CountWithNoun(len(p.report.PastedInputs.Files), "file") + ", " + formatLineCounts(used, idle, lost)
-	if p.omitsInputNotes() && len(notes) > 0 { // doubts about the input stay
-		counts, notes = counts+"; "+nbsp(finding.CountWithNoun(len(notes), "note")+": -v"), nil
+	// In a live diagnosis, the notes say which logs could not be read.
+	isWanted := p.needsClues() || !inputs.IsOffline() && p.report.Summary.Verdict != finding.VerdictHealthy
+	if isWanted || p.opts.Verbose {
+		doubts = append(doubts, notes...)
 	}
-	p.field("Input", counts)
-	if notes = append(doubts, notes...); len(notes) > maxNotes && !p.opts.Verbose {
-		notes = append(notes[:maxNotes], fmt.Sprintf("and %s more (-v)", finding.FormatCount(len(notes)-maxNotes)))
+	if len(doubts) > maxNotes && !p.opts.Verbose {
+		doubts = append(doubts[:maxNotes], fmt.Sprintf("and %s more (-v)", finding.FormatCount(len(doubts)-maxNotes)))
 	}
-	for _, n := range notes {
-		p.field("", p.prose(n))
+	if unknown == 0 && used > 0 && !p.needsClues() && !p.opts.Verbose {
+		return doubts
 	}
-	isDecided := p.report.Summary.Verdict == finding.VerdictBroken
-	if c := p.report.NextCommand; c != nil && !(isDecided && p.omits(omitRepeats)) {
-		p.field("Next", p.describeNextCommand(c))
-		p.commandLine(c.Command)
+	counts := "Input: " + finding.CountWithNoun(len(inputs.Files), "file") + ", " + formatLineCounts(used, ignored, unknown)
+	return append([]string{counts}, doubts...)
+}
+
+// sayNextPaste asks for the output that would help most, unless an error is proved already.
+func (p *printer) sayNextPaste(s *statements) {
+	if c := p.report.NextCommand; c != nil && p.report.Summary.Verdict != finding.VerdictBroken {
+		text := "Run this command and add it, with its full output, to the pasted output. It shows " + c.LookFor + "."
+		s.add(statement{label: term.LabelVerify, text: p.prose(text), command: c.Command})
 	}
 }
 
-func (p *printer) describeNextCommand(c *finding.SuggestedCommand) string {
-	return p.prose("Run this command and add it, with its full output, to the pasted output. It shows " + c.LookFor + ".")
-}
-
-// formatLineCounts says how many lines of pasted output were used, ignored (idle) and not recognized (lost).
-func formatLineCounts(used, idle, lost int64) string {
-	return fmt.Sprintf("%s: %s used, %s ignored, %s not recognized",
-		finding.CountWithNoun(int(used+idle+lost), "line"), finding.FormatCount(used), finding.FormatCount(idle), finding.FormatCount(lost))
+func formatLineCounts(used, ignored, unknown int64) string {
+	return fmt.Sprintf("%s: %s used, %s ignored, %s not recognized", finding.CountWithNoun(int(used+ignored+unknown), "line"),
+		finding.FormatCount(used), finding.FormatCount(ignored), finding.FormatCount(unknown))
 }

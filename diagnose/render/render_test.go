@@ -124,9 +124,9 @@ func TestColourDoesNotChangeText(t *testing.T) {
 
 func TestSummary(t *testing.T) {
 	for name, want := range map[string]string{
-		"broken":  "BROKEN a->b: MM2D-302 Offsets cannot be synced: the group has members on the target: group billing, topic orders, partitions 0-1; 2 not checked - exit 1\n",
-		"healthy": "HEALTHY a->b: 4 groups, 36 partitions - exit 1\n",
-		"unknown": "UNKNOWN a->b: 1 group, 1 partition; 3 not checked - exit 1\n",
+		"broken":  "BROKEN a->b: a consumer on b blocks the offset sync of group billing (MM2D-302); 2 not checked - exit 1\n",
+		"healthy": "HEALTHY a->b: no problems found in 4 groups, 36 partitions - exit 1\n",
+		"unknown": "UNKNOWN a->b: not everything could be checked; 3 not checked - exit 1\n",
 	} {
 		var b strings.Builder
 		if err := WriteVerdictLine(&b, reports[name](), Options{ExitCode: 1}); err != nil || b.String() != want {
@@ -138,8 +138,8 @@ func TestSummary(t *testing.T) {
 func TestBriefGolden(t *testing.T) {
 	for _, name := range []string{"broken", "healthy", "unknown", "many", "hostile"} {
 		var b bytes.Buffer
-		if err := WriteBrief(&b, reports[name](), Options{Screen: term.Screen{Unicode: true}}); err != nil || bytes.Count(b.Bytes(), []byte("\n")) > 10 {
-			t.Errorf("%s: more than ten lines, or %v", name, err)
+		if err := WriteBrief(&b, reports[name](), Options{Screen: term.Screen{Unicode: true}}); err != nil || strings.Count(b.String(), "\n")-strings.Count(b.String(), "\n- ") > 10 {
+			t.Errorf("%s: more than ten lines beside the rows, or %v", name, err)
 		}
 		golden.Check(t, "testdata/"+name+".brief", b.Bytes())
 	}

@@ -39,7 +39,9 @@ func TestLongFixIsSummarized(t *testing.T) {
 	}
 	fix.Steps[99].Warning = "Keep it."
 	p := &printer{opts: Options{SameInputCommand: "mm2doctor diagnose s.json"}}
-	p.printLeadingFix(fix)
+	var said statements
+	p.sayLeadingFix(&said, fix)
+	p.printOverview(&overview{statements: said})
 	const want = `
          6. reset g6
          7-99. 93 more steps (some destroy data)
@@ -48,7 +50,7 @@ func TestLongFixIsSummarized(t *testing.T) {
          101-198. 98 more steps
          199. reset g199
          200. reset g200
-Script   mm2doctor diagnose s.json -o script=fix.sh
+         mm2doctor diagnose s.json -o script=fix.sh   # as a script
 `
 	if got := p.String(); !strings.HasSuffix(got, want) {
 		t.Errorf("got\n%s\nwant the end%s", got, want)

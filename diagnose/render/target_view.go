@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -11,7 +12,7 @@ import (
 // rowOnTarget is the row of the groups with one finding.TargetState.
 type rowOnTarget struct {
 	state        finding.TargetState
-	mark         pageState
+	mark         answer.State
 	outcome, why string
 }
 
@@ -19,57 +20,56 @@ const someOffsets = "some offsets"
 
 // rowsOnTarget has the worst first. No row has the mark of success: without the source, no offset is confirmed.
 var rowsOnTarget = []rowOnTarget{
-	{finding.TargetHasNothing, stateBroken, "nothing", "no checkpoint was written"},
-	{finding.TargetHasOnlyCheckpoints, stateBroken, "only checkpoints", "they were not committed"},
-	{finding.TargetHasSomeOffsets, stateBroken, someOffsets, "some partitions have none"},
-	{finding.TargetIsUnknown, stateUnknown, "unknown", "it could not be read"},
-	{finding.TargetWasChanged, stateDegraded, "offsets", "not MirrorMaker 2's; maybe translate's"},
-	{finding.TargetLacksCheckpoints, stateDegraded, "offsets", "some have no checkpoint"},
-	{finding.TargetTrailsCheckpoints, stateNeutral, "offsets", "below their checkpoints"},
-	{finding.TargetIsAtCheckpoints, stateNeutral, "offsets", "at their checkpoints"},
-	{finding.TargetHasMembers, stateNeutral, "running", "has members"},
+	{finding.TargetHasNothing, answer.Broken, "nothing", "no checkpoint was written"},
+	{finding.TargetHasOnlyCheckpoints, answer.Broken, "only checkpoints", "they were not committed"},
+	{finding.TargetHasSomeOffsets, answer.Broken, someOffsets, "some partitions have none"},
+	{finding.TargetIsUnknown, answer.Unknown, "unknown", "it could not be read"},
+	{finding.TargetWasChanged, answer.Degraded, "offsets", "not MirrorMaker 2's; maybe translate's"},
+	{finding.TargetLacksCheckpoints, answer.Degraded, "offsets", "some have no checkpoint"},
+	{finding.TargetTrailsCheckpoints, answer.Neutral, "offsets", "below their checkpoints"},
+	{finding.TargetIsAtCheckpoints, answer.Neutral, "offsets", "at their checkpoints"},
+	{finding.TargetHasMembers, answer.Neutral, "running", "has members"},
 }
 
 // showsTargetViews reports whether the report is about an unreachable source, and has what its targets know instead.
 func (p *printer) showsTargetViews() bool {
-	f := p.primaryFinding()
+	f := p.answer.Lead
 	isOfSource := func(v finding.TargetView) bool { return mm2.ParseFlowID(v.Flow).Source == f.Subject.Cluster }
 	return f != nil && f.IsAboutConnection() && slices.ContainsFunc(p.report.TargetViews, isOfSource)
 }
 
-// targetRows returns a row for each flow and state. It leaves out the groups that have rows of their own, as after a failover.
-func (p *printer) targetRows() (rows []*groupsRow) {
-	isJudged := map[[2]string]bool{}
+// targetTable has a row for each flow and state. It leaves out the groups that have rows of their own, as after a failover.
+func (p *printer) targetTable() rowTable {
+	table, isJudged := rowTable{Title: "on " + p.targetOfViews()}, map[[2]string]bool{}
 	for _, g := range p.report.Groups {
-		isJudged[[2]string{g.Flow, g.Group}] = p.hasGroupRows()
+		isJudged[[2]string{g.Flow, g.Group}] = true
+	}
+	if !p.showsRows() {
+		clear(isJudged)
 	}
 	for _, kind := range rowsOnTarget {
 		for _, view := range p.report.TargetViews {
-			row := &groupsRow{verdictOnGroups: verdictOnGroups{state: kind.mark, outcome: kind.outcome, why: kind.why}}
+			row := rowView{State: kind.mark, Outcome: kind.outcome, Why: kind.why}
 			if view.IsSyncOff && kind.state == finding.TargetHasOnlyCheckpoints {
-				row.why = "group offset sync is disabled"
+				row.Why = "group offset sync is disabled"
 			}
 			if len(p.report.TargetViews) > 1 {
-				row.flow = p.clean(view.Flow)
+				row.Why = p.clean(view.Flow) + ": " + row.Why
 			}
 			for _, g := range view.Groups {
 				if g.State == kind.state && !isJudged[[2]string{view.Flow, g.Group}] {
-					row.addName(p.clean(g.Group), nil)
+					row.groups, row.total = append(row.groups, p.clean(g.Group)), row.total+1
 					if kind.outcome == "offsets" && g.WithOffset < g.Partitions {
-						row.outcome = someOffsets
+						row.Outcome = someOffsets
 					}
 				}
 			}
 			if row.total > 0 {
-				rows = append(rows, row)
+				table.Rows = append(table.Rows, row)
 			}
 		}
 	}
-	return rows
-}
-
-func (p *printer) targetRowTitles() rowView {
-	return rowView{Groups: "groups", Outcome: "on " + p.targetOfViews(), Why: "why"}
+	return table
 }
 
 func (p *printer) targetOfViews() string {
@@ -79,42 +79,29 @@ func (p *printer) targetOfViews() string {
 	return p.clean(mm2.ParseFlowID(p.report.TargetViews[0].Flow).Target)
 }
 
-// printOverviewOfLostSource follows the heading. The target's groups replace the stages, all of which need the source.
-func (p *printer) printOverviewOfLostSource(f *finding.Finding) {
-	p.printCause(f)
-	if p.hasGroupRows() { // those of other flows
-		p.printGroupsRows()
+// describeTargetViews says when MirrorMaker 2 last worked, and what the target cannot show.
+func (p *printer) describeTargetViews() (notes []string) {
+	if !p.showsTargetViews() {
+		return nil
 	}
-	if rows := p.targetRows(); len(rows) > 0 {
-		p.printRows(p.targetRowTitles(), rows)
-	}
-	for _, line := range p.targetViewLines() {
-		p.field(line.label, line.text)
-	}
-	p.printAction(f)
-}
-
-// targetViewLines says when MirrorMaker 2 last worked, and what the target cannot show.
-func (p *printer) targetViewLines() (lines []briefLine) {
 	for _, view := range p.report.TargetViews {
 		prefix := ""
 		if len(p.report.TargetViews) > 1 {
-			prefix = p.clean(view.Flow) + ": "
+			prefix = view.Flow + ": "
 		}
 		if view.IsInferred {
-			lines = append(lines, briefLine{"Flow", "inferred from the target's topics; make sure that --source is " + p.clean(mm2.ParseFlowID(view.Flow).Source)})
+			notes = append(notes, "The flow is inferred from the target's topics; make sure that --source is "+mm2.ParseFlowID(view.Flow).Source)
 		}
 		switch {
 		case view.Unread != "":
-			lines = append(lines, briefLine{"Not read", prefix + p.prose(view.Unread)})
+			notes = append(notes, "Not read: "+prefix+view.Unread)
 		case len(view.Groups) == 0:
-			lines = append(lines, briefLine{"Groups", prefix + "none has a checkpoint or an offset on " + p.targetOfViews()})
+			notes = append(notes, prefix+"No group has a checkpoint or an offset on "+p.targetOfViews())
 		}
-		lines = append(lines, briefLine{"Seen", prefix + describeLastWork(&view)})
+		notes = append(notes, "Seen: "+prefix+describeLastWork(&view))
 	}
-	unseen := "records that never reached " + p.targetOfViews() + ", commits after the checkpoints, other groups of the source, " +
-		"and whether the offsets skip records"
-	return append(lines, briefLine{"Not seen", unseen})
+	return append(notes, "Not seen: records that never reached "+p.targetOfViews()+", commits after the checkpoints, other groups of "+
+		"the source, and whether the offsets skip records")
 }
 
 func describeLastWork(view *finding.TargetView) string {

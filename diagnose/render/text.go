@@ -1,11 +1,13 @@
 package render
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -28,26 +30,26 @@ type Options struct {
 	HasComparedRecords bool // the diagnosis ran with --records
 }
 
-// WriteText writes the human-readable report: the verdict with the chain of stages, its cause and fix, and the problem partitions.
-// Verbose adds all details. Only write errors are returned.
+// WriteText writes the first screen of a report, and then the details that the options ask for.
 func WriteText(w io.Writer, r *finding.Report, o Options) error {
-	p, err := fittedReport(r, o)
-	if err != nil {
+	p := newPrinter(r, o)
+	overview := p.overview()
+	p.printOverview(overview)
+	firstScreen := p.Len()
+	if err := p.printDetails(); err != nil {
 		return err
 	}
-	if p.rows() > term.StandardRows {
-		p.heading(p.primaryFinding())
+	hasDetails := p.Len() > firstScreen
+	p.printFooter()
+	if hasDetails && p.rows() > term.StandardRows {
+		p.printHeadline(overview)
 	}
-	_, err = w.Write(p.Bytes())
+	_, err := w.Write(p.Bytes())
 	return err
 }
 
-func (p *printer) printReport() error {
-	o := p.opts
-	p.printOverview()
-	p.field("Note", p.prose(p.missingGroupsNote()))
-	p.printChains()
-	if o.Verbose {
+func (p *printer) printDetails() error {
+	if p.opts.Verbose {
 		p.Blank()
 		p.printVerboseHeader()
 		p.printStageDetails()
@@ -55,32 +57,19 @@ func (p *printer) printReport() error {
 		p.printAssumedOffsets()
 		p.printNotChecked()
 		p.printExcludedGroups()
-	} else {
-		p.stageSummaries()
-		p.printOtherFindings()
 	}
-	p.pastedEvidence()
-	before := p.rows()
-	if err := p.printGroupTable(); err != nil {
+	if err := errors.Join(p.printGroupTable(), p.printPartitionTable()); err != nil {
 		return err
 	}
-	p.requestedRows = p.rows() - before
-	if err := p.printPartitionTable(); err != nil {
-		return err
-	}
-	if before = p.rows(); o.ShowWalk {
+	if p.opts.ShowWalk {
 		p.printWalks()
 	}
-	p.requestedRows += p.rows() - before
-	p.pastedInputs()
-	p.printFooter()
 	return nil
 }
 
 // WriteVerdictLine writes only the one-line verdict of a diagnosis, for --quiet.
 func WriteVerdictLine(w io.Writer, r *finding.Report, o Options) error {
-	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
-	if _, err := fmt.Fprintln(w, p.verdictLine()); err != nil {
+	if _, err := fmt.Fprintln(w, newPrinter(r, o).verdictLine()); err != nil {
 		return fmt.Errorf("writing the verdict: %w", err)
 	}
 	return nil
@@ -91,15 +80,14 @@ type printer struct {
 	term.Printer
 	opts   Options
 	report *finding.Report
+	answer *answer.Answer // of report; nil where findings are printed on their own
 
-	omitted       omission // this part, and all that go before it
-	requestedRows int      // those of --groups and --tree, for which nothing is omitted
+	showsAllCommands bool // the format has room for the commands of any fix, and needs no script
+	continuesLines   bool // long commands and settings are continued with a backslash, also in a pipe
+}
 
-	hasGroupsOfSeveralFlows *bool // nil until it is needed
-	// subjects is shared by the attempts to fit a report, since a finding can have thousands. It may be nil.
-	subjects map[*finding.Finding]string
-
-	continuesLines bool // long commands and settings are continued with a backslash, also in a pipe
+func newPrinter(r *finding.Report, o Options) *printer {
+	return &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r, answer: answer.Of(r)}
 }
 
 // clean escapes the characters of text that the terminal cannot show safely.
@@ -191,120 +179,32 @@ func describeVersion(p *printer, m *finding.MM2VersionInfo) string {
 	return "MirrorMaker 2 " + text
 }
 
-func (p *printer) printStageDetails() {
-	if len(p.report.Stages) == 0 {
-		return
-	}
-	name, status := 0, 0
-	for _, l := range p.report.Stages {
-		name, status = max(name, term.DisplayWidth(p.stageName(&l))), max(status, len(statusLabel(p.shownStatus(&l))))
-	}
-	flow := ""
-	p.Blank()
-	for _, l := range p.report.Stages {
-		if len(p.report.Flows) > 1 && l.Flow != flow {
-			flow = l.Flow
-			p.printFlowHeading(flow)
-		}
-		shown := p.shownStatus(&l)
-		style, mark := statusStyle(shown)
-		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.stageName(&l), name))
-		word := term.PadRight(statusLabel(shown), status)
-		head := p.Screen.RenderSymbol(mark) + fixed + p.Screen.ApplyStyle(style, word) + "  "
-		text := p.prose(l.Text)
-		if text == "" {
-			text = formatObserved(p.Screen, l.Facts)
-		}
-		if codes := p.clean(strings.Join(l.Codes, ", ")); codes != "" && !strings.HasSuffix(text, codes) {
-			text = strings.TrimSpace(text + "  " + nbsp("["+codes+"]"))
-		}
-		p.HangingIndent(head, p.Screen.SymbolWidth()+term.DisplayWidth(fixed)+len(word)+2, text)
-	}
-}
-
-func (p *printer) printFlowHeading(name string) {
-	p.Blank()
-	p.Line(p.Screen.ApplyStyle(term.StyleBold, p.clean(name)))
-	for i := range p.report.Flows {
-		if p.report.Flows[i].Name == name {
-			p.printFlowInfo(&p.report.Flows[i])
-		}
-	}
-}
-
-func statusLabel(status string) string {
-	if status == "moving" {
-		return "pending"
-	}
-	return status
-}
-
-func statusStyle(status string) (term.Style, term.Symbol) {
-	switch status {
-	case "ok":
-		return term.StyleSuccess, term.SymbolOK
-	case "broken":
-		return term.StyleError, term.SymbolError
-	case "degraded":
-		return term.StyleWarning, term.SymbolWarning
-	case "moving", "pending":
-		return term.StyleUnknown, term.SymbolPending
-	}
-	return term.StyleUnknown, term.SymbolUnknown
-}
-
+// verdictLine has the headline, and what a reader of nothing else must know.
 func (p *printer) verdictLine() string {
-	word, style := p.verdictLabel()
-	text := p.Screen.ApplyStyle(style, word) + " " + p.flowPrefix()
-	if f := p.primaryFinding(); f != nil {
-		if text += p.clean(f.ID) + " " + title(f); p.subjectsOf(f) != "" {
-			text += ": " + p.subjectsOf(f)
-		}
-		if n := p.report.Summary.Errors + p.report.Summary.Warnings - 1; n > 0 {
-			text += fmt.Sprintf("; %s more", finding.FormatCount(n))
-		}
-	} else if p.failoverSummary() != "" {
-		text += p.prose(p.failoverSummary())
-	} else {
-		text += finding.CountWithNoun(p.report.Summary.Groups, "group") + ", " + finding.CountWithNoun(p.report.Summary.Partitions, "partition")
+	word, state := p.verdictWord()
+	s, lead := &p.report.Summary, p.answer.Lead
+	parts := []string{p.Screen.ApplyStyle(styleOfState[state], word) + " " + p.headline()}
+	if lead == nil && s.Text != "" {
+		parts[0] = p.Screen.ApplyStyle(styleOfState[state], word) + " " + p.flowPrefix() + p.prose(s.Text)
+	}
+	if row := p.answer.RowOf(lead); row != nil {
+		parts = append(parts, p.rowView(row, false).sentence())
+	}
+	if n := s.Errors + s.Warnings - 1; n > 0 && lead != nil {
+		parts = append(parts, finding.CountWithNoun(n, "more finding"))
 	}
 	if p.stopWarning() != "" {
-		text += "; check that MirrorMaker 2 is running"
+		parts = append(parts, "check that MirrorMaker 2 is running")
 	}
-	if n := p.report.Summary.NotChecked; n > 0 {
-		text += fmt.Sprintf("; %d not checked", n)
+	if s.NotChecked > 0 {
+		parts = append(parts, fmt.Sprintf("%d not checked", s.NotChecked))
 	}
-	if p.report.Summary.Verdict == finding.VerdictHealthy {
-		text += "; " + p.lastActivity()
+	if s.Verdict == finding.VerdictHealthy {
+		parts = appendUnique(parts, p.lastActivity())
 	}
-	text = strings.TrimSuffix(text, "; ")
+	text := strings.ReplaceAll(strings.Join(parts, "; "), "\u00a0", " ")
 	if p.opts.ExitCode >= 0 {
 		text += fmt.Sprintf(" %s exit %d", p.Screen.Dash(), p.opts.ExitCode)
 	}
 	return text
-}
-
-// lastActivity describes how long ago MirrorMaker 2 was last seen working, for the flow that has been silent longest.
-func (p *printer) lastActivity() string {
-	var oldest *finding.FlowInfo
-	for i := range p.report.Flows {
-		f := &p.report.Flows[i]
-		if !f.IsIdle && f.LastActivity != nil && (oldest == nil || f.LastActivity.AgeSeconds > oldest.LastActivity.AgeSeconds) {
-			oldest = f
-		}
-	}
-	if oldest == nil && p.report.PastedInputs.IsOffline() && p.report.Summary.Verdict == finding.VerdictHealthy {
-		return "pasted output only: it covers the groups that it shows, and does not show whether MirrorMaker 2 is still running"
-	}
-	if oldest == nil {
-		return ""
-	}
-	text := fmt.Sprintf("last MirrorMaker 2 activity %s ago (%s", finding.FormatAge(oldest.LastActivity.AgeSeconds*1000), p.clean(finding.MM2ActivityLabel(oldest.LastActivity.What)))
-	if len(p.busyFlows()) > 1 {
-		text += ", " + p.clean(oldest.Name)
-	}
-	if oldest.Running == "untold" {
-		text += "; unknown whether it is running now"
-	}
-	return text + ")"
 }

@@ -120,6 +120,9 @@ type Finding struct {
 	// one file as one entry.
 	IsIdleKey bool `json:"-"`
 
+	// ComesFirst is set if the other findings follow from this one, or their fixes must wait for it.
+	ComesFirst bool `json:"-"`
+
 	// Title replaces the title of the code in the headline, where the finding knows more than that title says.
 	Title string `json:"-"`
 	// IfUnexplained is appended to Cause unless the ranking finds an explanation, such as ". Ruled out: ACLs".

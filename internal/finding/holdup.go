@@ -25,8 +25,6 @@ type SuspectedStop struct {
 	Flow   string `json:"flow"`
 	Holdup Holdup `json:"holdup"`
 	Text   string `json:"text"` // such as "checkpoints may have stopped"
-	// Leads is set unless a finding is graver, or may be its cause.
-	Leads bool `json:"-"`
 	// Subject is a partition that shows the stop, and Why says how.
 	Subject Subject `json:"subject"`
 	Why     string  `json:"why"`

@@ -68,11 +68,8 @@ type FlowInfo struct {
 	// lately, but may be restarting. "untold" means that heartbeats are disabled.
 	Running string `json:"running,omitempty"`
 	// SignOfStop says why MirrorMaker 2 may be stopped, while that is not certain enough for a finding.
-	SignOfStop string `json:"signOfStop,omitempty"`
-	// CheckpointSeconds and GroupSyncSeconds are the two intervals by which offsets on the target trail. They are 0 if unknown.
-	CheckpointSeconds int64       `json:"-"`
-	GroupSyncSeconds  int64       `json:"-"`
-	Purpose           PurposeInfo `json:"purpose"`
+	SignOfStop string      `json:"signOfStop,omitempty"`
+	Purpose    PurposeInfo `json:"purpose"`
 	// Records is set if the flow's records are all that is judged. UnjudgedOffsets then says why.
 	Records         *RecordArrival `json:"records,omitempty"`
 	UnjudgedOffsets UnjudgedReason `json:"-"`
@@ -210,11 +207,13 @@ type Summary struct {
 	AwaitsAllOffsets bool `json:"-"`
 	// HasOnlyExcludedGroups is set if the filters or --group leave no group to check, and nothing says that this is intended.
 	HasOnlyExcludedGroups bool `json:"-"`
-	// Headline, Example and Detail split Text, for screens that are too narrow to show it on one line. Example has what a
-	// table of the groups would show.
-	Headline string `json:"-"`
-	Example  string `json:"-"`
-	Detail   string `json:"-"`
+	// HasNamedGroups is set if --group selects the groups.
+	HasNamedGroups bool `json:"-"`
+	// Headline, Cautions and Remarks are the parts of Text that a table of the groups does not show. A caution warns of
+	// records that a failover may lose.
+	Headline string   `json:"-"`
+	Cautions []string `json:"-"`
+	Remarks  []string `json:"-"`
 }
 
 type StageStatus struct {

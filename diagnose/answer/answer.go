@@ -1,0 +1,115 @@
+// Package answer derives one value from the groups and findings of a report: the rows in the order of their harm, and the
+// faults of the flows themselves. The verdict, and what the headline, the cause and the fix are about, follow from that
+// value. A check proposes a finding, and chooses none of them.
+package answer
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+)
+
+// Answer points into the report that it was made of.
+type Answer struct {
+	Rows []Row // the worst first
+	// Faults are the warnings and errors that no row has, the gravest first.
+	Faults []*finding.Finding
+	// Lead is what the headline, the cause and the fix are about. It is nil if nothing is known to be wrong, or if Stop is set.
+	Lead *finding.Finding
+	// Stop is the report's suspected stop, if that takes the place of Lead.
+	Stop *finding.SuspectedStop
+}
+
+// Of does not modify the report, whose findings must be sorted by severity.
+func Of(r *finding.Report) *Answer {
+	a := &Answer{Rows: rowsOf(r)}
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.Severity > finding.Info && a.RowOf(f) == nil {
+			a.Faults = append(a.Faults, f)
+		}
+	}
+	if r.SuspectedStop != nil && !a.outranksSuspectedStop(r.Findings) {
+		a.Stop = r.SuspectedStop
+	} else if len(r.Findings) > 0 {
+		a.Lead = a.leadAmong(r.Findings)
+	}
+	return a
+}
+
+// Verdict is that of the worst row or fault. isConfirmed says that everything which a failover needs was seen to work,
+// since health never follows from the absence of a known fault.
+func (a *Answer) Verdict(isConfirmed bool) finding.Verdict {
+	has := func(state State) bool {
+		return slices.ContainsFunc(a.Rows, func(row Row) bool { return row.State == state }) ||
+			slices.ContainsFunc(a.Faults, func(f *finding.Finding) bool { return stateOfFinding(f) == state })
+	}
+	switch {
+	case has(Broken):
+		return finding.VerdictBroken
+	case has(Degraded):
+		return finding.VerdictDegraded
+	case has(Unknown), !isConfirmed:
+		return finding.VerdictUnknown
+	}
+	return finding.VerdictHealthy
+}
+
+// RowOf returns the worst row that a finding explains, or nil.
+func (a *Answer) RowOf(f *finding.Finding) *Row {
+	return a.firstRow(func(row Row) bool { return f != nil && row.Finding == f })
+}
+
+func (a *Answer) firstRow(matches func(Row) bool) *Row {
+	if i := slices.IndexFunc(a.Rows, matches); i >= 0 {
+		return &a.Rows[i]
+	}
+	return nil
+}
+
+// leadAmong returns the finding of the worst row, unless a fault of the flow matters more.
+func (a *Answer) leadAmong(findings []finding.Finding) *finding.Finding {
+	gravest := &findings[0]
+	switch {
+	case gravest.IsAboutConnection(), gravest.ComesFirst && gravest.Severity > finding.Info:
+		return gravest
+	case gravest.Severity == finding.Info:
+		return nil
+	}
+	for i := range findings {
+		if f := &findings[i]; f.Severity == gravest.Severity && a.holdsUpFlow(f) {
+			return f
+		}
+	}
+	worst := a.firstRow(func(row Row) bool { return row.Finding != nil })
+	if worst == nil {
+		return gravest
+	}
+	// A fault that is no group's, such as stalled replication, comes before what may follow from it.
+	isAsGrave, isOfFlow := worst.Finding.Severity == gravest.Severity, gravest.Subject.Group == ""
+	if isInRows := a.RowOf(gravest) != nil; isInRows || isAsGrave && (!isOfFlow || worst.Harm == LosesRecords) {
+		return worst.Finding
+	}
+	return gravest
+}
+
+// holdsUpFlow reports whether a finding is the one cause of all that groups suffer at once.
+func (a *Answer) holdsUpFlow(f *finding.Finding) bool {
+	isOfWholeFlow := f.Subject.Group == "" && f.Subject.Topic == "" || f.Code == codes.GroupOffsetSyncDisabled
+	return isOfWholeFlow && a.RowOf(f) != nil
+}
+
+// outranksSuspectedStop reports whether something is known that is worse than a stop, or may be its cause. A standing
+// warning must not hide a new stop.
+func (a *Answer) outranksSuspectedStop(findings []finding.Finding) bool {
+	for i := range findings {
+		f := &findings[i]
+		mayBeCause := f.ComesFirst || f.Code == codes.TroubleInLog || f.Subject.Connector != "" || a.holdsUpFlow(f)
+		row := a.RowOf(f)
+		isWorse := f.Severity == finding.Error || row != nil && row.Harm < HasStopped && row.Harm != MayLoseRecords
+		if f.IsAboutConnection() || f.Severity > finding.Info && (mayBeCause || isWorse) {
+			return true
+		}
+	}
+	return false
+}

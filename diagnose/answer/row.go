@@ -1,0 +1,188 @@
+package answer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+)
+
+// Row has the groups with the same outcome and cause.
+type Row struct {
+	Case
+	Harm   Harm
+	State  State
+	Groups []string // the one with the largest part of Count first
+	Total  int      // exceeds len(Groups) if the report names only some of them
+	// Count is the number of records that Effect speaks of, in all groups together.
+	Count *finding.CountRange
+	// DueSeconds is the time within which MirrorMaker 2 should commit the offsets that the groups wait for.
+	DueSeconds int64
+}
+
+// Case is what the groups of one row have in common.
+type Case struct {
+	Flow    string
+	Effect  Effect
+	Finding *finding.Finding // the warning or error that explains Effect; it may be nil
+	Holdup  finding.Holdup   // what the groups wait for
+	// LackedTopic is the first of LackedTopics topics that the groups consume, and that the topic filter excludes.
+	LackedTopic  string
+	LackedTopics int
+	Filter       finding.ExcludingFilter // for NotSynced
+	// IsIdle and NeedsCutover are set only for groups that resume.
+	IsIdle, NeedsCutover bool
+}
+
+// Effect is what a failover would mean for the groups of a row.
+type Effect int
+
+const (
+	ReadsAnotherTopic Effect = iota
+	Misses                   // records that the target lacks for good
+	LacksRecords             // the same, in an unknown number
+	Skips
+	MaySkip
+	NotReplicated // records that wait on the source, and do not arrive
+	NoOffset
+	NoOffsetYet
+	NotSynced // a filter excludes the groups, so any offset that they have on the target is stale
+	Undecided
+	LacksTopic
+	Duplicates
+	HasMoved
+	IsReset // retention has passed their offsets, so auto.offset.reset decides on either cluster
+)
+
+// Harm orders the rows, the worst first.
+type Harm int
+
+const (
+	LosesRecords Harm = iota
+	LacksOffset
+	MayLoseRecords // no record is known to be lost
+	HasStopped
+	IsUndecided
+	HasExcessDuplicates
+	LacksOneTopic
+	IsWaiting
+	Resumes
+	IsElsewhere
+	IsLeftOut
+)
+
+// State is the mark of a row.
+type State string
+
+const (
+	Broken   State = "broken"
+	Degraded State = "degraded"
+	Unknown  State = "unknown"
+	Pending  State = "pending"
+	OK       State = "ok"
+	Neutral  State = "neutral"
+)
+
+func stateOfFinding(f *finding.Finding) State {
+	switch {
+	case f.IsInconclusive():
+		return Unknown
+	case f.Severity == finding.Error:
+		return Broken
+	}
+	return Degraded
+}
+
+// rowOfGroup returns the row of one group. cause may be nil.
+func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
+	row := Row{Case: Case{Flow: g.Flow, Finding: cause}, Groups: []string{g.Group}, Total: 1, DueSeconds: g.DueSeconds}
+	isStopped := slices.Contains(finding.Stops, g.Holdup) || g.Stalled
+	row.Effect, row.Harm, row.Count = effectOn(g, isStopped)
+	if isStopped {
+		row.Harm = min(row.Harm, HasStopped)
+	}
+	if len(g.ExcludedTopics) > 0 {
+		row.LackedTopic, row.LackedTopics = g.ExcludedTopics[0], len(g.ExcludedTopics)
+	}
+	if cause != nil {
+		row.Harm, row.State = min(row.Harm, HasExcessDuplicates), stateOfFinding(cause)
+	} else {
+		row.State = stateWithoutCause(g, row)
+	}
+	if isOnlySymptom := slices.Contains(finding.Stops, g.Holdup) && g.Outcome != finding.OutcomeResumes; cause == nil || isOnlySymptom {
+		row.Holdup = g.Holdup
+	}
+	if row.Harm == Resumes {
+		row.IsIdle, row.NeedsCutover = g.IsIdle, g.NeedsCutover
+	}
+	return row
+}
+
+func stateWithoutCause(g *finding.GroupOutcome, row Row) State {
+	switch {
+	case row.Effect == LacksTopic:
+		return Neutral
+	case g.Outcome == finding.OutcomeDuplicates:
+		return Degraded
+	case g.Stalled, slices.Contains(finding.Stops, g.Holdup):
+		return Unknown
+	case g.Outcome == finding.OutcomePending:
+		return Pending
+	case g.Outcome == finding.OutcomeResumes:
+		return OK
+	}
+	return Unknown
+}
+
+// effectOn returns the worst that a failover would do to a group, and to how many records.
+func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.CountRange) {
+	isUnknown := g.Outcome == finding.OutcomeUnknown
+	maySkip := isUnknown && !g.Skipped.IsUnknown() && !g.Skipped.IsZeroCount()
+	switch {
+	case g.Outcome == finding.OutcomeWrongTopic:
+		return ReadsAnotherTopic, LosesRecords, nil
+	case g.Outcome == finding.OutcomeRecordsMissing && !g.Missing.IsUnknown() && !g.MayBeHarmless:
+		return Misses, LosesRecords, g.Missing
+	case g.Outcome == finding.OutcomeSkipsRecords:
+		return Skips, LosesRecords, g.Skipped
+	case maySkip && g.Code != "" && g.Skipped.Min > 0:
+		return MaySkip, LosesRecords, g.Skipped
+	case maySkip && g.Code != "":
+		return MaySkip, MayLoseRecords, g.Skipped
+	case maySkip && (len(g.NotArriving) == 0 || g.Holdup == finding.HoldupComparison):
+		return MaySkip, IsUndecided, g.Skipped
+	case len(g.NotArriving) > 0:
+		return NotReplicated, min(harmOfOutcome[g.Outcome], HasStopped), nil
+	case g.Outcome == finding.OutcomeRecordsMissing:
+		return LacksRecords, LosesRecords, nil
+	case g.Outcome == finding.OutcomeNoOffset:
+		return NoOffset, LacksOffset, nil
+	case g.AwaitsOffset && g.Outcome == finding.OutcomePending:
+		return NoOffsetYet, LacksOffset, nil
+	case isUnknown && (g.Duplicates.IsUnknown() || !isStopped):
+		return Undecided, IsUndecided, nil
+	case g.Moved && !isStopped:
+		return HasMoved, IsElsewhere, nil
+	case g.Outcome == finding.OutcomeResumes && isAbandoned(g):
+		return IsReset, IsLeftOut, nil
+	case len(g.ExcludedTopics) > 0 && (g.Code == "" && !isStopped || g.Outcome == finding.OutcomeExcluded):
+		return LacksTopic, LacksOneTopic, nil
+	}
+	return Duplicates, harmOfOutcome[g.Outcome], cmp.Or(g.Duplicates, finding.CountAtLeast(0))
+}
+
+var harmOfOutcome = map[finding.FailoverOutcome]Harm{
+	finding.OutcomeRecordsMissing: LosesRecords,
+	finding.OutcomeSkipsRecords:   LosesRecords,
+	finding.OutcomeNoOffset:       LacksOffset,
+	finding.OutcomeUnknown:        IsUndecided,
+	finding.OutcomeDuplicates:     HasExcessDuplicates,
+	finding.OutcomeExcluded:       LacksOneTopic,
+	finding.OutcomePending:        IsWaiting,
+	finding.OutcomeResumes:        Resumes,
+}
+
+// isAbandoned reports whether auto.offset.reset decides in all partitions, on the source as on the target.
+func isAbandoned(g *finding.GroupOutcome) bool {
+	return g.BelowLogStart > 0 && g.BelowLogStart+g.EmptyWithoutOffset == g.Partitions
+}

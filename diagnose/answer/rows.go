@@ -1,0 +1,157 @@
+package answer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+)
+
+// rowsOf returns a row for each outcome and cause, the worst first.
+func rowsOf(r *finding.Report) []Row {
+	causes, t := indexCauses(r.Findings), table{byCase: map[Case]*growingRow{}}
+	isListed := map[string]bool{} // with several flows, each usually excludes the groups of another
+	for i := range r.Groups {
+		g := &r.Groups[i]
+		isListed[g.Group] = true
+		t.add(rowOfGroup(g, causes.of(g)), g.NotArriving)
+	}
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.Code == codes.GroupFilteredOut && f.Severity > finding.Info {
+			row := Row{Case: Case{Flow: f.Flow, Effect: NotSynced, Finding: f}, Harm: HasStopped, State: stateOfFinding(f)}
+			t.addUnlisted(row, groupsOf(f), 0, isListed)
+		}
+	}
+	for _, excluded := range r.SkippedGroups {
+		if excluded.Filter != 0 {
+			row := Row{Case: Case{Flow: excluded.Flow, Effect: NotSynced, Filter: excluded.Filter}, Harm: IsLeftOut, State: Neutral}
+			t.addUnlisted(row, excluded.Examples, excluded.Count-len(excluded.Examples), isListed)
+		}
+	}
+	rows := make([]Row, len(t.rows))
+	for i, row := range t.rows {
+		rows[i] = row.Row
+	}
+	slices.SortStableFunc(rows, func(a, b Row) int { return slices.Compare(a.rank(causes), b.rank(causes)) })
+	return rows
+}
+
+// rank is lower for a worse row. Lost records come first, by their number. Of the others, an error comes before the rest.
+func (row Row) rank(causes causeIndex) []int64 {
+	var least, most int64
+	if row.Count != nil {
+		least, most = row.Count.Min, mostOf(row.Count)
+	}
+	place := int64(causes.place(row.Finding))
+	switch {
+	case row.Harm == LosesRecords && row.Count == nil:
+		return []int64{0, place}
+	case row.Harm == LosesRecords:
+		return []int64{1, -least, -most, place}
+	case row.State == Broken:
+		return []int64{2, int64(row.Harm), place, -most}
+	}
+	return []int64{3, int64(row.Harm), place, -most}
+}
+
+func mostOf(c *finding.CountRange) int64 { return *cmp.Or(c.Max, &c.Min) }
+
+// table merges the rows of single groups.
+type table struct {
+	rows   []*growingRow
+	byCase map[Case]*growingRow
+}
+
+type growingRow struct {
+	Row
+	largestPart int64
+	isCounted   map[kafka.TopicPartition]bool // groups can wait for the same unreplicated records
+}
+
+func (t *table) add(one Row, notArriving map[kafka.TopicPartition]*finding.CountRange) {
+	row := t.byCase[one.Case]
+	if row == nil {
+		row = &growingRow{Row: Row{Case: one.Case, Harm: one.Harm, State: one.State}, isCounted: map[kafka.TopicPartition]bool{}}
+		if one.Count != nil || one.Effect == NotReplicated {
+			row.Count = finding.CountBetween(0, 0)
+		}
+		t.byCase[one.Case], t.rows = row, append(t.rows, row)
+	}
+	if one.Harm < row.Harm {
+		row.Harm, row.State = one.Harm, one.State
+	}
+	row.Groups, row.Total, row.DueSeconds = append(row.Groups, one.Groups...), row.Total+one.Total, max(row.DueSeconds, one.DueSeconds)
+	if row.Count != nil && one.Effect != NotReplicated {
+		row.Count.Add(one.Count)
+	}
+	if one.Count != nil && mostOf(one.Count) > row.largestPart { // a screen may have room for no other name
+		last := len(row.Groups) - 1
+		row.Groups[0], row.Groups[last], row.largestPart = row.Groups[last], row.Groups[0], mostOf(one.Count)
+	}
+	for partition, records := range notArriving {
+		if one.Effect == NotReplicated && !row.isCounted[partition] {
+			row.isCounted[partition] = true
+			row.Count.Add(records)
+		}
+	}
+}
+
+// addUnlisted adds a row for those of the groups that have none yet. unnamed counts further ones.
+func (t *table) addUnlisted(row Row, groups []string, unnamed int, isListed map[string]bool) {
+	for _, id := range groups {
+		if !isListed[id] {
+			row.Groups, isListed[id] = append(row.Groups, id), true
+		}
+	}
+	if row.Total = len(row.Groups) + unnamed; len(row.Groups) > 0 {
+		t.add(row, nil)
+	}
+}
+
+// causeIndex finds the warning or error of a group. Each key has the first finding that fits it.
+type causeIndex struct {
+	first  map[causeKey]*finding.Finding
+	places map[*finding.Finding]int
+}
+
+// causeKey has an empty code or group for any.
+type causeKey struct{ flow, code, group string }
+
+func indexCauses(findings []finding.Finding) causeIndex {
+	index := causeIndex{map[causeKey]*finding.Finding{}, map[*finding.Finding]int{}}
+	for i := range slices.Backward(findings) {
+		f := &findings[i]
+		if f.Severity == finding.Info {
+			continue
+		}
+		index.places[f] = i
+		index.first[causeKey{f.Flow, f.CodeText, ""}], index.first[causeKey{"", f.CodeText, ""}] = f, f
+		for _, group := range groupsOf(f) {
+			index.first[causeKey{f.Flow, f.CodeText, group}] = f
+			if !f.IsInconclusive() {
+				index.first[causeKey{f.Flow, "", group}] = f
+			}
+		}
+	}
+	return index
+}
+
+// of returns the finding that explains a group's outcome, or else one that names the group, or nil. A loop is reported
+// for one of its two flows, and is the cause in both.
+func (index causeIndex) of(g *finding.GroupOutcome) *finding.Finding {
+	first := index.first
+	if g.Code == "" {
+		return first[causeKey{g.Flow, "", g.Group}]
+	}
+	return cmp.Or(first[causeKey{g.Flow, g.Code, g.Group}], first[causeKey{g.Flow, g.Code, ""}], first[causeKey{"", g.Code, ""}])
+}
+
+// place returns the position of a finding in the report, and a later one for nil.
+func (index causeIndex) place(f *finding.Finding) int {
+	if f == nil {
+		return len(index.places)
+	}
+	return index.places[f]
+}

@@ -1,0 +1,185 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+// sayCause gives the evidence for a finding, and its consequence unless a row shows that.
+func (p *printer) sayCause(s *statements, f *finding.Finding) {
+	cause := p.placeOf(f) + f.Cause
+	if unnamed := slices.DeleteFunc(slices.Clone(f.Bugs), func(bug string) bool { return strings.Contains(cause, bug) }); len(unnamed) > 0 {
+		cause = joinSentences(cause, "See "+joinFirst(p.Screen, unnamed, 3))
+	}
+	if !p.showsHarmOf(f) {
+		cause = joinSentences(cause, f.Consequence)
+	}
+	s.say(term.LabelCause, p.prose(withFullStop(cause)))
+	// The text of a connection's error is the only evidence. The address alone adds nothing.
+	isOnlyEvidence := f.IsAboutConnection() && !(p.showsTargetViews() && len(f.Observed) == 1)
+	if isOnlyEvidence || p.needsClues() && !p.opts.Verbose {
+		s.say(term.LabelCause, p.describeObserved(f))
+	}
+	s.say(term.LabelCause, withPrefix("The log has ", p.prose(f.Log)))
+	if i := slices.IndexFunc(f.CausedBy, func(c finding.RelatedFinding) bool { return len(c.Subjects) > 0 && c.Subjects[0].File != "" }); i >= 0 {
+		s.say(term.LabelCause, fileLocation(p.Screen, f.CausedBy[i].Subjects[0])+": "+p.prose(f.CausedBy[i].Cause))
+	}
+	p.sayClues(s, f.Recurring, f.Suspect)
+}
+
+// placeOf says which line of a file or which partition a cause speaks of. The headline has room for neither.
+func (p *printer) placeOf(f *finding.Finding) string {
+	switch s := f.Subject; {
+	case s.File != "" && s.Group == "":
+		return fileLocation(p.Screen, finding.Subject{File: s.File, Line: s.Line}) + ": "
+	case s.Group == "" || s.Key != "" || s.File != "" || s.Partition == nil || *s.Partition < 0:
+		return ""
+	case hasSingleGroup(f):
+		return fmt.Sprintf("in %s-%d: ", s.Topic, *s.Partition)
+	default:
+		return fmt.Sprintf("%s in %s-%d: ", s.Group, s.Topic, *s.Partition)
+	}
+}
+
+// showsHarmOf reports whether the tables say what a finding costs. A row of groups that would still resume does not.
+func (p *printer) showsHarmOf(f *finding.Finding) bool {
+	row := p.answer.RowOf(f)
+	if row == nil || p.flowNamed(f.Flow).IsBeingLeft() && f.Code == codes.SourceConnectorNotWorking { // that says what is left behind
+		return p.showsTargetViews()
+	}
+	isFine := row.Effect == answer.Duplicates || row.Effect == answer.Undecided || row.Harm > answer.LacksOneTopic || row.Effect >= answer.HasMoved
+	return !isFine || f.Code == codes.TooManyDuplicates
+}
+
+func (p *printer) sayClues(s *statements, recurring []finding.LogClue, suspect string) {
+	for _, clue := range recurring {
+		s.say(term.LabelCause, "The log repeats "+p.clean(describeLogClue(clue)))
+	}
+	s.say(term.LabelCause, withPrefix("Suspect: ", p.prose(suspect)))
+}
+
+// sayOpenQuestion stands in for a finding's cause and fix. It says nothing about a healthy flow.
+func (p *printer) sayOpenQuestion(s *statements) {
+	q, summary := p.report.OpenQuestion, &p.report.Summary
+	down := slices.IndexFunc(p.report.Flows, mayBeDown)
+	cause := p.describeDoubt()
+	if q != nil && down < 0 {
+		cause = joinSentences(cause, withPrefix("Likely: ", strings.Join(q.LikelyCauses, "; or ")))
+	}
+	s.say(term.LabelCause, p.prose(withFullStop(cause)))
+	if stop := p.answer.Stop; stop == nil || stop.Holdup != finding.HoldupProcess || down < 0 {
+		s.say(term.LabelCause, p.stopWarning())
+	}
+	p.sayClues(s, summary.Recurring, summary.Suspect)
+	wait := p.waitCommand()
+	switch {
+	case down >= 0:
+		s.say(term.LabelFix, "Check whether MirrorMaker 2 is running for "+p.clean(p.report.Flows[down].Name)+", and start it if it is not.")
+	case q == nil && p.report.AwaitsOnlyCheckpoints():
+		s.say(term.LabelFix, "Wait for the next checkpoint. It shows whether traffic has just resumed, or checkpoints have stopped.")
+	case q == nil && wait != "":
+		s.say(term.LabelFix, "Wait, and do not fail over yet: MirrorMaker 2 still has work to do.")
+	}
+	switch {
+	case q != nil:
+		s.add(statement{label: term.LabelVerify, text: p.prose(q.Advice), command: q.Command})
+	case p.recordsCommand() != "":
+		s.add(statement{label: term.LabelVerify, command: p.recordsCommand()})
+	case down >= 0:
+		s.add(statement{label: term.LabelVerify, command: p.opts.RerunCommand})
+	default:
+		s.add(statement{label: term.LabelVerify, command: wait})
+		p.sayWorkaround(s)
+	}
+}
+
+// describeDoubt says what keeps a report without a finding from being healthy.
+func (p *printer) describeDoubt() string {
+	if stop := p.answer.Stop; stop != nil {
+		return stop.Why
+	}
+	if p.report.Summary.Verdict == finding.VerdictHealthy {
+		return ""
+	}
+	doubts := p.describeUnknownStages()
+	isOpen := func(g finding.GroupOutcome) bool {
+		return g.Outcome != finding.OutcomeResumes && g.Outcome != finding.OutcomeExcluded
+	}
+	if i := slices.IndexFunc(p.report.Groups, isOpen); i >= 0 {
+		worst := &p.report.Groups[i]
+		if !p.report.PastedInputs.IsOffline() { // the stages would say the same
+			doubts = nil
+		}
+		doubts = slices.Insert(doubts, 0, worst.Group+" "+worst.Text)
+	}
+	return strings.Join(doubts, "; ")
+}
+
+// describeUnknownStages returns each reason once, with the stages that it keeps open.
+func (p *printer) describeUnknownStages() (texts []string) {
+	var reasons, notPasted []string
+	stagesOf := map[string][]string{}
+	for i := range p.report.Stages {
+		switch stage := &p.report.Stages[i]; {
+		case stage.Status != "unknown" || p.flowNamed(stage.Flow).IsIdle:
+		case stage.NotPasted != "":
+			notPasted = appendUnique(notPasted, stage.NotPasted)
+		case !stage.HasOnlyCounts:
+			name, reason := p.describeStage(stage)
+			reasons, stagesOf[reason] = appendUnique(reasons, reason), appendUnique(stagesOf[reason], name)
+		}
+	}
+	for _, reason := range reasons {
+		texts = append(texts, strings.Join(stagesOf[reason], ", ")+": "+reason)
+	}
+	return appendUnique(texts, withPrefix("the pasted output does not show ", strings.Join(notPasted, ", or ")))
+}
+
+// sayStopBesideLead comes before the cause, because a stop would explain much, and defeat most fixes.
+func (p *printer) sayStopBesideLead(s *statements) {
+	if p.answer.Lead.IsAboutConnection() && p.showsTargetViews() || isOutage(p.answer.Lead) {
+		return
+	}
+	note := statement{label: term.LabelNote, text: p.stopWarning()}
+	if stop, q := p.report.SuspectedStop, p.report.OpenQuestion; stop != nil && q != nil {
+		if stop.Holdup != finding.HoldupProcess {
+			note.text = joinSentences(note.text, p.prose("Besides, "+stop.Text+": "+stop.Why))
+		}
+		note.text, note.command = joinSentences(note.text, "This decides:"), q.Command
+	}
+	s.add(note)
+}
+
+// stopWarning says that MirrorMaker 2 may be stopped, and whether to start it. It returns "" without a sign of that.
+func (p *printer) stopWarning() string {
+	for _, f := range p.busyFlows() {
+		isInferred := f.IsBeingLeft() && f.Purpose.Basis == mm2.ByClusters.String()
+		isOfStop := func(fd finding.Finding) bool { return fd.Flow == f.Name && fd.Code == codes.SourceConnectorNotWorking }
+		if isSaidByFinding := isInferred && slices.ContainsFunc(p.report.Findings, isOfStop); f.SignOfStop == "" || isSaidByFinding {
+			continue
+		}
+		text := fmt.Sprintf("MirrorMaker 2 may be stopped for %s (MM2D-112): %s", p.clean(f.Name), p.prose(f.SignOfStop))
+		switch isSaidByFix := p.answer.Lead == nil && mayBeDown(f); {
+		case isInferred:
+			text += ". Start it only if production is still on " + p.clean(f.Source.Alias) + "."
+		case f.IsBeingLeft():
+			text += ". Groups have failed over along this flow, and it would send them old records. Before you start " +
+				"or restart it, see mm2doctor cutover status."
+		case !isSaidByFix:
+			text += ". If so, start it before anything else."
+		}
+		return text
+	}
+	return ""
+}
+
+// mayBeDown reports whether MirrorMaker 2 has been silent, but not yet for longer than a restart takes. After a
+// failover it is meant to be stopped.
+func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" && !f.IsBeingLeft() }

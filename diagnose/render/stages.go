@@ -1,0 +1,100 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+var stageNames = []string{"topics", "offset syncs", "checkpoints", "group offsets", "accuracy"}
+
+func (p *printer) stageName(l *finding.StageStatus) string {
+	if int(l.Stage) >= 0 && int(l.Stage) < len(stageNames) {
+		return stageNames[l.Stage]
+	}
+	return p.clean(l.Name)
+}
+
+func (p *printer) describeStage(l *finding.StageStatus) (name, text string) {
+	if text = p.prose(l.Text); text == "" {
+		text = strings.ReplaceAll(formatObserved(p.Screen, l.Facts), "\u00a0", " ")
+	}
+	return p.stageName(l), text
+}
+
+func (p *printer) shownStatus(stage *finding.StageStatus) string {
+	status := cmp.Or(stage.Label, stage.Status)
+	flowHasFault := slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool {
+		return s.Flow == stage.Flow && (s.Status == "broken" || s.Status == "degraded")
+	})
+	if stage.Stage == finding.StageAccuracy && status == "ok" && flowHasFault {
+		return "unknown" // only the offsets that passed the earlier stages were judged
+	}
+	return status
+}
+
+func (p *printer) printStageDetails() {
+	if len(p.report.Stages) == 0 {
+		return
+	}
+	name, status := 0, 0
+	for _, l := range p.report.Stages {
+		name, status = max(name, term.DisplayWidth(p.stageName(&l))), max(status, len(statusLabel(p.shownStatus(&l))))
+	}
+	flow := ""
+	p.Blank()
+	for _, l := range p.report.Stages {
+		if len(p.report.Flows) > 1 && l.Flow != flow {
+			flow = l.Flow
+			p.printFlowHeading(flow)
+		}
+		shown := p.shownStatus(&l)
+		style, mark := statusStyle(shown)
+		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.stageName(&l), name))
+		word := term.PadRight(statusLabel(shown), status)
+		head := p.Screen.RenderSymbol(mark) + fixed + p.Screen.ApplyStyle(style, word) + "  "
+		text := p.prose(l.Text)
+		if text == "" {
+			text = formatObserved(p.Screen, l.Facts)
+		}
+		if codes := p.clean(strings.Join(l.Codes, ", ")); codes != "" && !strings.HasSuffix(text, codes) {
+			text = strings.TrimSpace(text + "  " + nbsp("["+codes+"]"))
+		}
+		p.HangingIndent(head, p.Screen.SymbolWidth()+term.DisplayWidth(fixed)+len(word)+2, text)
+	}
+}
+
+func (p *printer) printFlowHeading(name string) {
+	p.Blank()
+	p.Line(p.Screen.ApplyStyle(term.StyleBold, p.clean(name)))
+	for i := range p.report.Flows {
+		if p.report.Flows[i].Name == name {
+			p.printFlowInfo(&p.report.Flows[i])
+		}
+	}
+}
+
+func statusLabel(status string) string {
+	if status == "moving" {
+		return "pending"
+	}
+	return status
+}
+
+func statusStyle(status string) (term.Style, term.Symbol) {
+	switch status {
+	case "ok":
+		return term.StyleSuccess, term.SymbolOK
+	case "broken":
+		return term.StyleError, term.SymbolError
+	case "degraded":
+		return term.StyleWarning, term.SymbolWarning
+	case "moving", "pending":
+		return term.StyleUnknown, term.SymbolPending
+	}
+	return term.StyleUnknown, term.SymbolUnknown
+}
