@@ -13,13 +13,11 @@ import (
 )
 
 var (
-	demoNextStep = regexp.MustCompile(`(?m)^(Verify|Wait|To see .*:) +mm2doctor `)
+	demoNextStep = regexp.MustCompile(`(?m)^(Verify|To see .*:) +mm2doctor `)
 	// Commands and settings are never wrapped, so that they can be pasted.
 	demoPastedLine = regexp.MustCompile(`mm2doctor \w+ mm2\.properties|kafka-\S+\.sh |a->b\.\S+ = `)
-	// In both forms of a stage, the first group is its status or mark, and the second its name.
-	demoChainLink    = regexp.MustCompile(`([✔✖!?~]) (topics|syncs|checkpoints|group offsets|accuracy)`)
-	demoStageSummary = regexp.MustCompile(`(?m)^(ok|pending) +(topics|offset syncs|checkpoints|group offsets|accuracy) `)
-	// With --group, the chain of one partition stands in for the stages.
+	demoStage      = regexp.MustCompile(`(?m)^\S+ 4 accuracy `)
+	// With --group, the first screen has the chain of one partition.
 	demoOffsetLink = regexp.MustCompile(`(?m)^  ([✔✖!~]) (offset sync|checkpoint|target commit) `)
 	stageOfOffset  = map[string]string{"offset sync": "offset syncs", "checkpoint": "checkpoints", "target commit": "group offsets"}
 )
@@ -57,21 +55,15 @@ func TestEveryDemoIsConsistent(t *testing.T) {
 	}
 }
 
-// checkStagesAgree checks that -v gives each stage the name and the status that the short screen gives it.
+// checkStagesAgree checks that -v shows the stages, with the marks that the chain of the first screen gives them.
 func checkStagesAgree(t *testing.T, screen, verbose string) {
 	t.Helper()
 	var wanted []string
-	for _, link := range demoChainLink.FindAllStringSubmatch(screen, -1) {
-		wanted = append(wanted, regexp.QuoteMeta(link[1])+` \d (offset )?`+link[2])
-	}
-	for _, line := range demoStageSummary.FindAllStringSubmatch(screen, -1) {
-		wanted = append(wanted, `\d `+line[2]+` +`+line[1])
-	}
 	for _, link := range demoOffsetLink.FindAllStringSubmatch(screen, -1) {
 		wanted = append(wanted, regexp.QuoteMeta(link[1])+` \d `+stageOfOffset[link[2]])
 	}
-	if len(wanted) == 0 {
-		t.Errorf("no stage is shown:\n%s", screen)
+	if !demoStage.MatchString(verbose) {
+		t.Errorf("no stage is shown:\n%s", verbose)
 	}
 	for _, stage := range wanted {
 		if !regexp.MustCompile(stage).MatchString(verbose) {

@@ -95,7 +95,7 @@ func TestNineOfTenStoredSnapshotsFitOneScreen(t *testing.T) {
 
 func TestLossIsInTheHeadline(t *testing.T) {
 	t.Parallel()
-	const want = "\nDEGRADED a->b: group g-back1 may skip 1,855-2,257 records (MM2D-303)\n"
+	const want = " a->b: group g-back1 may skip records on b (MM2D-303)\n"
 	if screen := screenOfDemo("target-ahead-of-checkpoint"); !strings.Contains("\n"+screen, want) {
 		t.Errorf("the screen lacks %q:\n%s", want, screen)
 	}

@@ -109,6 +109,9 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	} else {
 		row.State = stateWithoutCause(g, row)
 	}
+	if row.Effect == Skips && row.State != Broken { // the group may have consumed those records on the target
+		row.Effect = MaySkip
+	}
 	if isOnlySymptom := slices.Contains(finding.Stops, g.Holdup) && g.Outcome != finding.OutcomeResumes; cause == nil || isOnlySymptom {
 		row.Holdup = g.Holdup
 	}

@@ -54,6 +54,7 @@ var wordings = map[finding.Code]wording{
 	codes.GroupIDNotAssignable:          {"MirrorMaker 2 cannot handle the ID of {group}", "unsupported group ID"},
 	codes.GroupWithoutCheckpoint:        {"a checkpoint of {group} is missing", "no checkpoint"},
 	codes.GroupNeverCommitted:           {headline: "{group} {has|have} no committed offset on {source}"},
+	codes.CommitOnForeignRemoteTopic:    {"offsets of {group} in topics from {target} are not translated", "topic of the target"},
 	codes.CheckpointForDeletedTopic:     {"the replica of {topic} was deleted on {target}", "target topic deleted"},
 	codes.GroupTypeNotTranslated:        {headline: "MirrorMaker 2 ignores the type of {group}"},
 

@@ -13,7 +13,7 @@ import (
 
 // WriteBrief writes the overview as plain text with one line for each statement, for a chat, ticket or email.
 func WriteBrief(w io.Writer, r *finding.Report, opts Options) error {
-	p := newPrinter(r, opts)
+	p := newPrinter(r.WithoutLogText(), opts)
 	o := p.overview()
 	text := p.briefHeading(o) + "\n"
 	for _, table := range o.tables {
@@ -80,7 +80,7 @@ func (p *printer) briefSteps(x *finding.Fix) string {
 }
 
 func briefMarkdown(r *finding.Report) string {
-	p := newPrinter(r, Options{Screen: term.Screen{Unicode: true}})
+	p := newPrinter(r.WithoutLogText(), Options{Screen: term.Screen{Unicode: true}})
 	o := p.overview()
 	var b strings.Builder
 	fmt.Fprintf(&b, "\n**%s**\n", escapeMarkdown(p.briefHeading(o)))

@@ -100,7 +100,7 @@ func TestRowsAreInTheOrderOfHarm(t *testing.T) {
 		got = append(got, row.sentence())
 	}
 	want := []string{
-		"ahead: skips 7 records", // the headline has its cause
+		"ahead: may skip 7 records", // the headline has its cause
 		"new: no offset yet; new; not discovered yet",
 		"stopped: 7 duplicates; checkpoints are late",
 		"frozen: 7 duplicates; offset far behind (MM2D-402)",
@@ -156,7 +156,7 @@ func TestRowsKeepWhatIsWorstOfEachGroup(t *testing.T) {
 	for _, row := range rowsOf(withWarnings(r)) {
 		got = append(got, row.Names()+": "+row.Outcome)
 	}
-	want := []string{"ahead: skips 7 records", "cut-off: 900+ records not replicated", "tested: may skip up to 9 records", "audit: lacks audit-log"}
+	want := []string{"ahead: may skip 7 records", "cut-off: 900+ records not replicated", "tested: may skip up to 9 records", "audit: lacks audit-log"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}

@@ -24,7 +24,7 @@ func (p *printer) sayCause(s *statements, f *finding.Finding) {
 	s.say(term.LabelCause, p.prose(withFullStop(cause)))
 	// The text of a connection's error is the only evidence. The address alone adds nothing.
 	isOnlyEvidence := f.IsAboutConnection() && !(p.showsTargetViews() && len(f.Observed) == 1)
-	if isOnlyEvidence || p.needsClues() && !p.opts.Verbose {
+	if isOnlyEvidence || p.report.PastedInputs.IsOffline() && !p.opts.Verbose {
 		s.say(term.LabelCause, p.describeObserved(f))
 	}
 	s.say(term.LabelCause, withPrefix("The log has ", p.prose(f.Log)))
@@ -108,30 +108,22 @@ func (p *printer) describeDoubt() string {
 	if p.report.Summary.Verdict == finding.VerdictHealthy {
 		return ""
 	}
-	doubts := p.describeUnknownStages()
 	isOpen := func(g finding.GroupOutcome) bool {
 		return g.Outcome != finding.OutcomeResumes && g.Outcome != finding.OutcomeExcluded
 	}
 	if i := slices.IndexFunc(p.report.Groups, isOpen); i >= 0 {
-		worst := &p.report.Groups[i]
-		if !p.report.PastedInputs.IsOffline() { // the stages would say the same
-			doubts = nil
-		}
-		doubts = slices.Insert(doubts, 0, worst.Group+" "+worst.Text)
+		return p.report.Groups[i].Group + " " + p.report.Groups[i].Text
 	}
-	return strings.Join(doubts, "; ")
+	return strings.Join(p.describeUnknownStages(), "; ")
 }
 
 // describeUnknownStages returns each reason once, with the stages that it keeps open.
 func (p *printer) describeUnknownStages() (texts []string) {
-	var reasons, notPasted []string
+	var reasons []string
 	stagesOf := map[string][]string{}
 	for i := range p.report.Stages {
-		switch stage := &p.report.Stages[i]; {
-		case stage.Status != "unknown" || p.flowNamed(stage.Flow).IsIdle:
-		case stage.NotPasted != "":
-			notPasted = appendUnique(notPasted, stage.NotPasted)
-		case !stage.HasOnlyCounts:
+		stage := &p.report.Stages[i]
+		if hasReason := !stage.HasOnlyCounts && stage.NotPasted == ""; stage.Status == "unknown" && hasReason && !p.flowNamed(stage.Flow).IsIdle {
 			name, reason := p.describeStage(stage)
 			reasons, stagesOf[reason] = appendUnique(reasons, reason), appendUnique(stagesOf[reason], name)
 		}
@@ -139,7 +131,7 @@ func (p *printer) describeUnknownStages() (texts []string) {
 	for _, reason := range reasons {
 		texts = append(texts, strings.Join(stagesOf[reason], ", ")+": "+reason)
 	}
-	return appendUnique(texts, withPrefix("the pasted output does not show ", strings.Join(notPasted, ", or ")))
+	return texts
 }
 
 // sayStopBesideLead comes before the cause, because a stop would explain much, and defeat most fixes.

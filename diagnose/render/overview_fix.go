@@ -71,6 +71,9 @@ func (p *printer) verification(f *finding.Finding, x *finding.Fix) statement {
 	if command := p.verifyCommand(f); command != "" {
 		return statement{label: term.LabelVerify, command: command}
 	}
+	if p.asksForPaste() {
+		return statement{}
+	}
 	text := "Run mm2doctor diagnose on new data"
 	if x.WaitSeconds > 0 {
 		text += ", " + finding.FormatAge(int64(x.WaitSeconds)*1000) + " after the fix"

@@ -40,6 +40,9 @@ func (p *printer) sayNotes(s *statements) {
 
 // describeOtherFaults names each warning and error that neither the headline nor a row has.
 func (p *printer) describeOtherFaults() (notes []string) {
+	if p.needsClues() && len(p.report.Findings) <= maxOtherFindings { // each gets a note with its evidence
+		return nil
+	}
 	type kind struct{ flow, id string }
 	isNamed := map[kind]bool{}
 	if lead := p.answer.Lead; lead != nil {

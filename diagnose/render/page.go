@@ -161,6 +161,7 @@ func pageStyle() (_ template.CSS, hash string) {
 }
 
 func newPage(r *finding.Report, o PageOptions) *page {
+	r = r.WithoutLogText()
 	p := newPrinter(r, Options{Screen: term.Screen{Unicode: true}, RerunCommand: o.RerunCommand, HasComparedRecords: o.HasComparedRecords})
 	p.showsAllCommands = true
 	overview := p.overview()

@@ -30,7 +30,7 @@ func (p *printer) printPartitionTable() error {
 		rows = append(rows, x)
 	}
 	// Without a finding, the offsets of pasted output may be the only clue.
-	isOnlyClue := p.needsClues() && p.answer.Lead == nil && len(p.shownChains()) != 1
+	isOnlyClue := p.needsClues() && p.answer.Lead == nil
 	if len(rows) == 0 || !p.opts.Verbose && !p.opts.ShowPartitions && !isOnlyClue {
 		return nil
 	}

@@ -31,13 +31,19 @@ func (p *printer) describeClues() (notes []string) {
 		if f := &p.report.Findings[i]; f != p.answer.Lead {
 			head := strings.TrimSpace(f.CodeText + " " + describeSubjects(p.Screen, f.Subject, f.Subjects, f.SubjectCount))
 			fix := ""
-			if fixes := p.applicableFixes(f); len(fixes) > 0 {
+			if fixes, lead := p.applicableFixes(f), p.answer.Lead; len(fixes) > 0 && (lead == nil || lead.ID != f.ID) {
 				fix = fixes[0].Text
 			}
 			notes = append(notes, joinSentences(head+": "+f.Cause, p.describeObserved(f), f.Log, fix))
 		}
 	}
-	return notes
+	var notPasted []string
+	for _, stage := range p.report.Stages {
+		if stage.Status == "unknown" && !p.flowNamed(stage.Flow).IsIdle {
+			notPasted = appendUnique(notPasted, stage.NotPasted)
+		}
+	}
+	return append(notes, withPrefix("The pasted output does not show ", strings.Join(notPasted, ", or ")))
 }
 
 // describeObserved returns the values behind a finding, and behind those that it explains.
@@ -90,10 +96,14 @@ func (p *printer) describeInputFiles() []string {
 
 // sayNextPaste asks for the output that would help most, unless an error is proved already.
 func (p *printer) sayNextPaste(s *statements) {
-	if c := p.report.NextCommand; c != nil && p.report.Summary.Verdict != finding.VerdictBroken {
+	if c := p.report.NextCommand; p.asksForPaste() {
 		text := "Run this command and add it, with its full output, to the pasted output. It shows " + c.LookFor + "."
 		s.add(statement{label: term.LabelVerify, text: p.prose(text), command: c.Command})
 	}
+}
+
+func (p *printer) asksForPaste() bool {
+	return p.report.NextCommand != nil && p.report.Summary.Verdict != finding.VerdictBroken
 }
 
 func formatLineCounts(used, ignored, unknown int64) string {
