@@ -78,7 +78,7 @@ func TestEveryStoredSnapshotFitsOneScreen(t *testing.T) {
 
 func TestLossIsInTheHeadline(t *testing.T) {
 	t.Parallel()
-	const want = "\nDEGRADED a->b: group g-back1 may skip 1,855-2,257 records (MM2D-303)\n"
+	const want = "\nDEGRADED a->b: group g-back1 may skip 1,808-2,351 records (MM2D-303)\n"
 	if screen := screenOfDemo("target-ahead-of-checkpoint"); !strings.Contains("\n"+screen, want) {
 		t.Errorf("the screen lacks %q:\n%s", want, screen)
 	}

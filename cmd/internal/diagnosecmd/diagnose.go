@@ -138,6 +138,7 @@ func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, [
 	}
 	defer s.Close()
 	o.MeasureLagFor(outs, s)
+	s.Request.KeepSyncRanges = true // as capture does, so that its snapshot gives the same report
 	result, err := diagnose.Run(ctx, s, o.WithStateFile(o.DiagnoseOptions(failOn)))
 	if err != nil {
 		return nil, nil, 0, err
