@@ -63,11 +63,16 @@ func describeLostSyncs(f *flow.Flow) string {
 	if possible&affected == 0 || isDown || !hasGroupBehindNewestSync(f) {
 		return ""
 	}
-	const loss = "restart loses offset syncs (KAFKA-15905), so lagging or idle groups may then need mm2doctor translate."
-	if possible&^affected == 0 {
-		return "The " + loss
+	const loss = "restart may freeze the checkpoints of lagging groups"
+	// The records of 3.7.0 look like those of every later release. Beside newer brokers, it is too unlikely for a warning.
+	isProbablyLater := f.PossibleReleases().Range.From.AtLeast(3, 7, 0) && f.Dst.BrokerRelease().AtLeast(3, 8, 0)
+	switch {
+	case possible&^affected == 0:
+		return "The " + loss + " (KAFKA-15905)."
+	case isProbablyLater:
+		return ""
 	}
-	return "Before 3.7.1, the " + loss
+	return "Before 3.7.1, a " + loss + "."
 }
 
 // hasGroupBehindNewestSync reports whether a group's translation rests on an older offset sync. The checkpoints

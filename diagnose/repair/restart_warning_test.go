@@ -9,7 +9,7 @@ import (
 )
 
 func TestRestartSaysThatItLosesOffsetSyncs(t *testing.T) {
-	const loss = "restart loses offset syncs (KAFKA-15905), so lagging or idle groups may then need mm2doctor translate."
+	const loss = "restart may freeze the checkpoints of lagging groups"
 	const source, checkpoint = flow.SourceConnectorClass, flow.CheckpointConnectorClass
 	enableSync := ConfigStep{[]string{checkpoint}, []snapshot.NameValue{{Name: mm2.KeySyncGroupOffsetsEnabled, Value: "true"}}}
 	for _, tc := range []struct {
@@ -19,10 +19,10 @@ func TestRestartSaysThatItLosesOffsetSyncs(t *testing.T) {
 		steps         []Step
 		want          string
 	}{
-		{"a new setting", "3.6.2", mm2.ModeDedicated, 50, []Step{enableSync}, " The " + loss},
-		{"a new setting on Connect", "3.4.1", mm2.ModeConnect, 50, []Step{enableSync}, " The " + loss},
-		{"the whole process", "3.7.0", mm2.ModeDedicated, 50, []Step{RestartStep{source}}, " The " + loss},
-		{"an unknown release", "", mm2.ModeDedicated, 50, []Step{enableSync}, " Before 3.7.1, the " + loss},
+		{"a new setting", "3.6.2", mm2.ModeDedicated, 50, []Step{enableSync}, " The " + loss + " (KAFKA-15905)."},
+		{"a new setting on Connect", "3.4.1", mm2.ModeConnect, 50, []Step{enableSync}, " The " + loss + " (KAFKA-15905)."},
+		{"the whole process", "3.7.0", mm2.ModeDedicated, 50, []Step{RestartStep{source}}, " The " + loss + " (KAFKA-15905)."},
+		{"an unknown release", "", mm2.ModeDedicated, 50, []Step{enableSync}, " Before 3.7.1, a " + loss + "."},
 		{"a fixed release", "3.7.1", mm2.ModeDedicated, 50, []Step{enableSync}, ""},
 		{"a release that keeps one offset sync anyway", "3.3.2", mm2.ModeDedicated, 50, []Step{enableSync}, ""},
 		{"no group lags", "3.6.2", mm2.ModeDedicated, 200, []Step{enableSync}, ""},
