@@ -47,7 +47,7 @@ func outcomeText(g *finding.GroupOutcome, worst *finding.PartitionResult) string
 		return "would receive " + g.Duplicates.WithNoun("duplicate") + ", and is waiting for " +
 			"MirrorMaker 2: " + w.Why + dueText(w)
 	case finding.OutcomeDuplicates:
-		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ". " + limitText(w)
+		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + duplicatesRemark(w)
 	case finding.OutcomeSkipsRecords:
 		return fmt.Sprintf("would skip %s on %s", g.Skipped.WithNoun("record"), target)
 	case finding.OutcomeNoOffset:
@@ -98,16 +98,14 @@ func withVerb(records *finding.CountRange) string {
 	return records.WithNoun("record") + " are"
 }
 
-func limitText(start *finding.ResumePoint) string {
+func duplicatesRemark(start *finding.ResumePoint) string {
 	switch {
 	case start.ExceedsDesign:
-		return "Its offset does not keep up"
+		return ". Its offset does not keep up"
 	case start.CanBeCounted:
-		return "That may exceed --max-duplicates; diagnose --records counts them"
-	case start.MayFitLimit:
-		return "That may exceed --max-duplicates"
+		return "; diagnose --records counts them"
 	}
-	return "The --max-duplicates limit is exceeded in at least one partition"
+	return ""
 }
 
 func dueText(start *finding.ResumePoint) string {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -76,7 +77,7 @@ func aclsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 		if reason == nil {
 			return nil
 		}
-		if reason.Code != snapshot.ReasonNoAuthorizer { // a cluster without an authorizer denies nothing
+		if reason.Code != snapshot.ReasonNoAuthorizer { // such a cluster denies nothing
 			first = cmp.Or(first, reason)
 		}
 	}
@@ -95,11 +96,15 @@ func principalUnknownReason(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReas
 		if isReadWithoutLogin(c) && !isFlowFailing(f) {
 			reason.Code = snapshot.ReasonNoLogin
 		}
-	case walk.IsPrincipalInDoubt(f, c):
+	case !walk.IsPrincipalInDoubt(f, c):
+		return nil
+	case len(c.Acls.OrZero()) == 0:
+		reason.Code, reason.Why = snapshot.ReasonNoAuthorizer, "the cluster has no ACLs, and lets MirrorMaker 2 write"
+	case c.HidesSetting(access.KeyAllowIfNoACL) || c.HidesSetting(access.KeySuperUsers):
+		reason.Why = fmt.Sprintf("MirrorMaker 2 writes without an ACL for %s, and the brokers withhold the settings that may allow that", principal)
+	default:
 		reason.Why = fmt.Sprintf("the ACLs deny %s an operation that MirrorMaker 2 has just performed: the brokers know it "+
 			"as a different principal", principal)
-	default:
-		return nil
 	}
 	return reason
 }
