@@ -17,16 +17,21 @@ type chainChoice struct {
 	*assessedPartition
 	isReturned bool // its topic came from the target
 	isLeading  bool // it has the finding that leads the report
+	quotedBy   int  // the index of the first finding whose subject it is, or else the number of findings
 }
 
 // chains returns the chain of each group that --group selects, or of the only group. Both lists have one entry for each flow.
 func (e *engine) chains(own, returned [][]assessedPartition, findings []finding.Finding) []finding.Chain {
 	isNamed := len(e.model.Snap.Scope.Groups) > 0
 	best, partitions := map[string]chainChoice{}, map[subjectKey]int{}
+	quoted := quotedSubjects(findings)
 	for n, rows := range slices.Concat(own, returned) {
 		for i := range rows {
 			c := chainChoice{assessedPartition: &rows[i], isReturned: n >= len(own)}
 			c.isLeading = c.result.Disposition == finding.DispositionFaulty && len(findings) > 0 && c.result.Status == findings[0].CodeText
+			key := subjectKey{c.result.Flow, c.result.Group, c.result.Topic, c.result.Partition}
+			c.quotedBy = slices.Min(append(covering(quoted, key), len(findings)))
+			c.isLeading = c.isLeading || c.quotedBy == 0 && len(findings) > 0
 			if c.partition.Part < 0 || !isNamed && c.result.Outcome == finding.OutcomeExcluded {
 				continue
 			}
@@ -48,6 +53,17 @@ func (e *engine) chains(own, returned [][]assessedPartition, findings []finding.
 		chains = append(chains, built)
 	}
 	return chains
+}
+
+// quotedSubjects returns the indexes of the warnings and errors whose cause is about a group's topic or partition.
+func quotedSubjects(findings []finding.Finding) map[subjectKey][]int {
+	quoted := map[subjectKey][]int{}
+	for i := range findings {
+		if fd := &findings[i]; fd.Severity >= finding.Warning && fd.Subject.Group != "" && fd.Subject.Topic != "" {
+			quoted[subjectKeyOf(fd)] = append(quoted[subjectKeyOf(fd)], i)
+		}
+	}
+	return quoted
 }
 
 func (c chainChoice) groupKey() subjectKey {
@@ -121,6 +137,7 @@ func (c chainChoice) weight() []int64 {
 	}
 	return []int64{
 		oneIf(c.isLeading),
+		-int64(c.quotedBy),
 		oneIf(r.Disposition == finding.DispositionFaulty),
 		oneIf(!c.isReturned && r.Outcome != finding.OutcomeExcluded),
 		oneIf(c.hasRecords()),

@@ -20,7 +20,7 @@ func connectSnapshot(t *testing.T, name string) *snapshot.Snapshot {
 
 func TestLaggingGroupAfterItsOffsetWasTranslated(t *testing.T) {
 	r := wantVerdict(t, "at the exact offset", connectSnapshot(t, "lagging-group-translated"), finding.VerdictHealthy)
-	if chain := fmt.Sprint(r.Chains); !strings.Contains(chain, "until it catches up") {
+	if chain := fmt.Sprint(r.Chains); !strings.Contains(chain, "probably stuck (KAFKA-15905)") {
 		t.Errorf("no reason for the missing checkpoint in %s", chain)
 	}
 
@@ -58,7 +58,7 @@ func TestLikelyCausesFitWhatTheClustersShow(t *testing.T) {
 
 func TestRoundingOnABusyTopicIsNoBug(t *testing.T) {
 	r, _ := Run(connectSnapshot(t, "harmed-addresses"), Options{})
-	if chain := fmt.Sprint(r.Chains); !strings.Contains(chain, "by design") || strings.Contains(chain, "KAFKA-15906") {
+	if chain := fmt.Sprint(r.Chains); !strings.Contains(chain, "(offset.lag.max)") || strings.Contains(chain, "KAFKA-15906") {
 		t.Errorf("with an offset sync of 9 s ago: %s", chain)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
-	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
@@ -41,8 +40,12 @@ func commitNote(link finding.Link) string {
 	if link.Members != nil {
 		members = finding.CountWithNoun(*link.Members, "member")
 	}
-	if link.Lag != nil {
-		lag = fmt.Sprintf("lag %s", finding.FormatCount(*link.Lag))
+	switch {
+	case link.Lag == nil:
+	case *link.Lag < 0:
+		lag = finding.FormatCount(-*link.Lag) + " past the log end"
+	default:
+		lag = "lag " + finding.FormatCount(*link.Lag)
 	}
 	return joinNotes(members, lag)
 }
@@ -64,14 +67,12 @@ func syncNote(row flow.GroupPartition, faults Faults) string {
 	case faults.stateOf(finding.StageReplication) != "":
 		return "replication has a fault"
 	case row.SyncSummary().Absent() && isEmpty:
-		return "the partition is empty; its next record brings one"
+		return "none yet: the partition is empty"
 	case row.SourceOffset().Absent():
 	case outcome.SyncOfChain(row).OrZero().Upstream > row.SourceOffset().OrZero():
-		return "above the commit"
-	case row.SyncSummary().Known() && row.Checkpoint().Known() && !isBehindCheckpoint:
-		return "one near the commit"
+		return "past the source commit"
 	case isBehindCheckpoint && sync.Time == 0 && !row.Flow.Model.IsFromPaste():
-		return "as the checkpoint implies"
+		return "computed from the checkpoint"
 	}
 	return ""
 }
@@ -90,7 +91,7 @@ func checkpointNote(row flow.GroupPartition) string {
 	case row.Checkpoint().Absent() && row.SyncSummary().Absent():
 		return "it needs an offset sync"
 	case offsetbounds.IsBehindItsTask(row):
-		return "probably none until it catches up (KAFKA-15905)"
+		return "probably stuck (KAFKA-15905)"
 	case row.Checkpoint().Known() && f.Settings().UnknownReason == nil:
 		return fmt.Sprintf("every %d s if it changes", f.CheckpointRound().Ms()/1000)
 	}
@@ -98,11 +99,13 @@ func checkpointNote(row flow.GroupPartition) string {
 }
 
 func authorNote(row flow.GroupPartition, link finding.Link) string {
-	switch author := residence.TargetAuthor(row); {
-	case author.Is(committer.Consumer):
+	switch {
+	case link.Lag != nil && *link.Lag < 0:
+		return ""
+	case residence.WasConsumedOnTarget(row):
 		return "by a consumer"
-	case author != 0 && !author.MayBe(committer.MirrorMaker):
-		return "not from the checkpoint"
+	case row.Checkpoint().Known() && row.TargetOffset().OrZero() > row.Checkpoint().OrZero().Downstream:
+		return "above checkpoint"
 	case row.Flow.IsGroupOffsetSyncOn() == tristate.No:
 		return "sync is off"
 	}
@@ -112,18 +115,14 @@ func authorNote(row flow.GroupPartition, link finding.Link) string {
 func describePart(c *finding.Chain, row flow.GroupPartition, part finding.DifferencePart, faults Faults) string {
 	switch part.Reason {
 	case finding.ReasonNumbering:
-		return "the two logs number the same record differently, which is no lag"
+		return "the logs' numbering differs"
 	case finding.ReasonRounding:
-		text := "rounded down to an offset sync" + whyNoNearerSync(row, part.Offsets)
-		if row.Flow.Src.HasTransactions() == tristate.Yes {
-			text += "; any transaction markers count too"
-		}
-		return text
+		return describeRounding(row, part.Offsets)
 	case finding.ReasonTranslation:
 		if part.Offsets < 0 {
-			return "extra offsets on " + row.Flow.Target + ", or a checkpoint that is too high"
+			return "extra offsets, or too high a checkpoint"
 		}
-		return "rounding and offset gaps, which the offset syncs do not tell apart"
+		return "rounding and offset gaps"
 	case finding.ReasonSinceCheckpoint:
 		if part.Offsets < 0 {
 			return "rewound on " + row.Flow.Source + " since the checkpoint"
@@ -135,33 +134,29 @@ func describePart(c *finding.Chain, row flow.GroupPartition, part finding.Differ
 		return describeOtherCommit(row, part.Offsets)
 	}
 	if _, _, isBeyondEnd := outcome.IsBeyondLogEnd(row); isBeyondEnd {
-		return "the offset on " + row.Flow.Target + " is beyond the end of its log"
+		return "beyond the log end on " + row.Flow.Target
 	}
 	return unsplitText
 }
 
-const unsplitText = "offset gaps and the distance between the two commits, which only the records tell apart"
+const unsplitText = "offset gaps, or different progress"
 
-func whyNoNearerSync(row flow.GroupPartition, rounding int64) string {
+func describeRounding(row flow.GroupPartition, rounding int64) string {
 	f, newest := row.Flow, row.SyncSummary().OrZero().Newest
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
-	setting := mm2.KeyOffsetLagMax
-	if f.Settings().UnknownReason == nil {
-		setting += fmt.Sprintf(" = %d", lagMax)
-	}
 	rules := f.PossibleReleases().SyncEmissionRules.All()
 	usesNewestSync := row.Checkpoint().OrZero().Downstream >= newest.Downstream
 	// From 3.7.0 on, an offset sync for the last records would have come with an offset flush.
 	hasMissedFlush := f.Model.SnapshotStartMs-newest.Time > f.OffsetFlushDeadlineMs()
 	switch {
 	case rounding > lagMax && !usesNewestSync:
-		return "; MirrorMaker 2 has fewer of them for old records and for bursts"
+		return "rounding to a distant offset sync"
 	case rounding > lagMax:
-		return "; no newer one was written"
+		return "rounding to the newest offset sync"
 	case usesNewestSync && hasMissedFlush && slices.Contains(rules, mm2.Emission341):
-		return " (" + setting + "); before 3.7.0, the last records get none (KAFKA-15906)"
+		return "rounding to an offset sync (KAFKA-15906)"
 	}
-	return ", by design (" + setting + ")"
+	return "rounding to an offset sync (" + mm2.KeyOffsetLagMax + ")"
 }
 
 func whyUncommitted(row flow.GroupPartition, state finding.LinkState, faults Faults) string {
@@ -170,26 +165,26 @@ func whyUncommitted(row flow.GroupPartition, state finding.LinkState, faults Fau
 		offsetbounds.IsGroupOffsetSyncProgressing(row)
 	switch {
 	case row.ActiveOnTarget():
-		return "not committed, because the group has members on " + f.Target
+		return "not committed: members on " + f.Target
 	case f.IsGroupOffsetSyncOn() == tristate.No:
-		return "not committed, because " + mm2.KeySyncGroupOffsetsEnabled + " is false"
+		return "not committed: group offset sync is off"
 	case state == finding.LinkOK, hasOnlyDuplicates:
 		return "waiting for the next group offset sync"
 	}
-	return "in the checkpoint, but not committed on " + f.Target
+	return "checkpoint not committed on " + f.Target
 }
 
 func describeOtherCommit(row flow.GroupPartition, behind int64) string {
 	f := row.Flow
 	switch isOfConsumer := residence.WasConsumedOnTarget(row); {
 	case isOfConsumer && behind < 0 && outcome.Predict(row).Moved && outcome.Predict(row).Skipped.IsUnknown():
-		return fmt.Sprintf("its consumers are further on %s than on %s; where they began there is not known", f.Target, f.Source)
+		return "further on " + f.Target + ", from an unknown start"
 	case isOfConsumer && behind < 0:
-		return fmt.Sprintf("its consumers have read further on %s than on %s", f.Target, f.Source)
+		return "its consumers read further on " + f.Target
 	case isOfConsumer:
-		return fmt.Sprintf("its consumers have read further on %s than on %s", f.Source, f.Target)
+		return "its consumers read further on " + f.Source
 	case behind < 0:
-		return fmt.Sprintf("the offset on %s is past the group's next record on %s", f.Target, f.Source)
+		return "past the group's next record"
 	}
-	return fmt.Sprintf("the offset on %s is before the group's next record on %s", f.Target, f.Source)
+	return "before the group's next record"
 }
