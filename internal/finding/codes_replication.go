@@ -202,7 +202,7 @@ var replicationCodes = []CodeInfo{
 		Slug:     slugs.AbortedRecordsReplicated,
 		Severity: Warning,
 		Stage:    StageReplication,
-		Title:    "Records of aborted transactions become visible on the target",
+		Title:    "Aborted transactions, if any, are replicated as valid records",
 	},
 	{
 		Code:     codes.StreamsStateMissing,

@@ -200,7 +200,7 @@ func TestRecreatedTopicDetection(t *testing.T) {
 			partition1(s, func(p *snapshot.PartitionSyncs) {
 				p.Rewinds, p.LastRewind = 1, &snapshot.OffsetSyncRewind{Before: snapshot.Sync{Upstream: 1500, Downstream: 1900, Offset: 150}, After: snapshot.Sync{Upstream: 1549, Downstream: 1549, Offset: 180}}
 			})
-		}, finding.Warning}, // the source and target offsets are in the recreated topic
+		}, finding.Info}, // the source and target offsets are in the recreated topic
 		{"the same again and again: two set-ups in one topic", func(s *snapshot.Snapshot) {
 			partition1(s, func(p *snapshot.PartitionSyncs) {
 				p.Rewinds, p.LastRewind = 7, &snapshot.OffsetSyncRewind{Before: snapshot.Sync{Upstream: 1500, Downstream: 1600, Offset: 150}, After: snapshot.Sync{Upstream: 1549, Downstream: 1549, Offset: 180}}
@@ -211,8 +211,8 @@ func TestRecreatedTopicDetection(t *testing.T) {
 				p.Rewinds, p.LastRewind = 1, &snapshot.OffsetSyncRewind{Before: snapshot.Sync{Upstream: 1500, Downstream: 1400, Offset: 150}, After: snapshot.Sync{Upstream: 1400, Downstream: 1549, Offset: 180}}
 			})
 		}, 0},
-		{"another id on the target", func(s *snapshot.Snapshot) { two(s, 1, "a.orders", "x", "y") }, finding.Warning},
-		{"another id on the source", func(s *snapshot.Snapshot) { two(s, 0, "orders", "x", "y") }, finding.Warning},
+		{"another id on the target", func(s *snapshot.Snapshot) { two(s, 1, "a.orders", "x", "y") }, finding.Info},
+		{"another id on the source", func(s *snapshot.Snapshot) { two(s, 0, "orders", "x", "y") }, finding.Info},
 		{"the same id", func(s *snapshot.Snapshot) { two(s, 1, "a.orders", "x", "x") }, 0},
 		{"no id before", func(s *snapshot.Snapshot) { two(s, 1, "a.orders", "", "y") }, 0},
 	} {

@@ -131,6 +131,7 @@ func (p partitionOfRecreatedTopic) Finding() *finding.Finding {
 		fd.Consequence = "The group's offset on " + f.Target + " is not known to refer to the new topic, so a " +
 			"failover may skip records or repeat them."
 	default:
+		fd.Severity = finding.Info // nothing is skipped, and only time ends it
 		fd.Consequence = "The group's offsets for this partition already refer to the new topic. Offset syncs and " +
 			"checkpoints of the old topic still exist, and may be used to translate a group that arrives later."
 	}
