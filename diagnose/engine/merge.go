@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -30,7 +31,7 @@ func (c *candidate) mergeKey() mergeKey {
 	k := mergeKey{code: f.Code, slug: f.Slug, kind: f.Kind, flow: f.Flow, severity: f.Severity}
 	switch {
 	case c.check.SplitBy == finding.PerGroup:
-		k.group = f.Subject.Group
+		k.group, k.severity = f.Subject.Group, 0 // its gravest partition speaks for a group
 	case c.check.SplitBy == finding.PerTopic:
 		k.topic = f.Subject.Topic
 	}
@@ -72,6 +73,9 @@ func (e *engine) findings(rows []finding.PartitionResult) []finding.Finding {
 		}
 		merged[k] = append(merged[k], c)
 	}
+	for _, rs := range merged {
+		slices.SortStableFunc(rs, func(a, b *candidate) int { return cmp.Compare(b.finding.Severity, a.finding.Severity) })
+	}
 	var all []*reported
 	for _, rs := range mergeByCause(order, merged) {
 		r := e.merge(rs)
@@ -83,7 +87,7 @@ func (e *engine) findings(rows []finding.PartitionResult) []finding.Finding {
 	out := make([]finding.Finding, len(all))
 	for i, r := range all {
 		e.addFixes(r, all)
-		noteOtherSubjects(&r.Finding, r.merged[len(firstSubjectFindings(r.merged)):])
+		noteOtherSubjects(&r.Finding, r.merged)
 		out[i] = r.Finding
 	}
 	return out
@@ -137,7 +141,9 @@ func (e *engine) merge(rs []*candidate) *reported {
 	for i := range f.Consequences {
 		f.Consequences[i].Subjects = finding.TruncateSubjects(f.Consequences[i].Subjects)
 	}
-	rs = firstSubjectFindings(rs)
+	if !fixesAllGroups(first) {
+		rs = firstSubjectFindings(rs)
+	}
 	x := check.MergedFinding{Model: e.model, Flow: first.subject.Flow, Finding: f, Subjects: make([]flow.CheckSubject, len(rs))}
 	for i, r := range rs {
 		x.Subjects[i], x.Problems = r.subject, append(x.Problems, r.problem)

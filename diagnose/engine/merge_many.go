@@ -3,6 +3,7 @@ package engine
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
@@ -10,21 +11,21 @@ import (
 // maxSeparateFindings limits repetition: if more groups or topics than this have the same problem, they share one finding.
 const maxSeparateFindings = 3
 
-func (k mergeKey) withoutSubject() mergeKey {
-	k.group, k.topic = "", ""
-	return k
-}
-
 // mergeByCause returns lists of findings, each of which is reported as one finding. Each key of byKey normally gets its
 // own list. If more than maxSeparateFindings groups or topics have the same problem, they share a list.
 func mergeByCause(order []mergeKey, byKey map[mergeKey][]*candidate) [][]*candidate {
+	withoutSubject := func(k mergeKey) mergeKey {
+		k.severity = byKey[k][0].finding.Severity
+		k.group, k.topic = "", ""
+		return k
+	}
 	ofCause := map[mergeKey][]mergeKey{}
 	for _, k := range order {
-		ofCause[k.withoutSubject()] = append(ofCause[k.withoutSubject()], k)
+		ofCause[withoutSubject(k)] = append(ofCause[withoutSubject(k)], k)
 	}
 	var out [][]*candidate
 	for _, k := range order {
-		switch sameCause := ofCause[k.withoutSubject()]; {
+		switch sameCause := ofCause[withoutSubject(k)]; {
 		case len(sameCause) <= maxSeparateFindings:
 			out = append(out, byKey[k])
 		case k == sameCause[0]:
@@ -47,8 +48,15 @@ func firstSubjectFindings(rs []*candidate) []*candidate {
 	return rs
 }
 
+// fixesAllGroups reports whether one fix can serve all the groups that share a finding.
+func fixesAllGroups(c *candidate) bool {
+	p, canTell := c.problem.(interface{ FixesAllGroups() bool })
+	return canTell && p.FixesAllGroups()
+}
+
 // noteOtherSubjects adds text such as "5 more groups with the same cause" to a merged finding and its fixes.
-func noteOtherSubjects(f *finding.Finding, others []*candidate) {
+func noteOtherSubjects(f *finding.Finding, merged []*candidate) {
+	others := merged[len(firstSubjectFindings(merged)):]
 	if len(others) == 0 {
 		return
 	}
@@ -61,7 +69,14 @@ func noteOtherSubjects(f *finding.Finding, others []*candidate) {
 		noun, name = "topic", f.Subject.Topic
 	}
 	more := finding.CountWithNoun(len(subjects), "more "+noun)
-	f.Cause = fmt.Sprintf("for %s (%s with the same cause): %s", name, more, f.Cause)
+	if strings.HasPrefix(f.Cause, name+" ") {
+		f.Cause += ". The same holds for " + more
+	} else {
+		f.Cause = fmt.Sprintf("for %s (%s with the same cause): %s", name, more, f.Cause)
+	}
+	if fixesAllGroups(merged[0]) {
+		return
+	}
 	for i := range f.Fixes {
 		f.Fixes[i].Text = fmt.Sprintf("For %s, and likewise for %s (--%s NAME shows each): %s", name, more, noun, f.Fixes[i].Text)
 	}

@@ -15,7 +15,7 @@ import (
 // before the group was excluded. The others are of MirrorMaker 2 3.9.1 between Kafka 1.1.1 and 3.9.1. Only "logged" and
 // "no-times" have the history of cutover, and in "assign" the consumer commits on b between the two snapshots.
 func TestAdviceFollowsTheHomeOfAMovedGroup(t *testing.T) {
-	const settle, rewind, correct = "Declare the group's home", "rewind the group on b", "correct homes:"
+	const settle, rewind, correct = "Declare the group's home", "Rewind nodejs on b", "correct homes:"
 	for _, tc := range []struct{ capture, declared, leadingFix string }{
 		{"logged", "", ""},
 		{"no-times", "", ""},

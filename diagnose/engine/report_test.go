@@ -34,7 +34,7 @@ func TestTargetAheadFixSetsExactOffset(t *testing.T) {
 		change func(*snapshot.Snapshot)
 		want   []string
 	}{
-		{"one group", func(*snapshot.Snapshot) {}, []string{"mm2doctor translate mm2.properties --flow a:b --group billing --topic orders --allow-rewind"}},
+		{"one group", func(*snapshot.Snapshot) {}, []string{"mm2doctor translate mm2.properties --flow a:b --group billing --allow-rewind --apply"}},
 		{"two groups, client properties, a name like a pattern", func(s *snapshot.Snapshot) {
 			s.Clusters[1].CommandConfig = "b client.properties"
 			for i := range s.Clusters {
@@ -49,8 +49,8 @@ func TestTargetAheadFixSetsExactOffset(t *testing.T) {
 				c.Newest = append(c.Newest, x)
 			})
 			flows.EditFact(&s.Flows[0].AssignedGroups, func(a *snapshot.AssignedGroups) { a.Groups = append(a.Groups, "x*") })
-		}, []string{"mm2doctor translate mm2.properties --target-config 'b client.properties' --flow a:b --group billing --topic orders --allow-rewind",
-			`mm2doctor translate mm2.properties --target-config 'b client.properties' --flow a:b --group '/x\*/' --topic orders --allow-rewind`}},
+		}, []string{"mm2doctor translate mm2.properties --target-config 'b client.properties' --flow a:b --group billing --allow-rewind --apply",
+			`mm2doctor translate mm2.properties --target-config 'b client.properties' --flow a:b --group '/x\*/' --allow-rewind --apply`}},
 		{"rewound on the source", func(s *snapshot.Snapshot) {
 			flows.EditFact(&s.Flows[0].CheckpointSummary, func(c *snapshot.CheckpointSummary) { c.Newest[0].Upstream, c.Newest[0].Downstream = 206, 205 })
 		}, nil},
@@ -73,14 +73,9 @@ func TestTargetAheadFixSetsExactOffset(t *testing.T) {
 					continue
 				}
 				for _, fix := range f.Fixes {
-					if !strings.Contains(fix.Text, "rewind the group on b") {
-						continue
-					}
-					for i, st := range fix.Steps {
-						if i%2 == 0 {
+					for _, st := range fix.Steps {
+						if st.SetsExactOffsets {
 							got = append(got, st.Command)
-						} else if st.Command != got[len(got)-1]+" --apply" {
-							t.Errorf("applied by %s", st.Command)
 						}
 					}
 				}

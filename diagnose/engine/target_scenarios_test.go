@@ -30,7 +30,7 @@ func wantedDiagnosis(w *flows.World, fault *flows.Fault) targetDiagnosis {
 	case fault == &flows.Failback && isOld:
 		return targetDiagnosis{inCause: "as after a failback", mayLoseRecords: true}
 	case fault == &flows.Failback:
-		return targetDiagnosis{inCause: "as after a failback", severity: finding.Warning, outcome: finding.OutcomeSkipsRecords, mayLoseRecords: true}
+		return targetDiagnosis{inCause: "as after a failback", severity: finding.Error, outcome: finding.OutcomeSkipsRecords, mayLoseRecords: true}
 	case fault == &flows.GroupMovedAndStopped && (isOld || w.OmitOptionalFacts):
 		return targetDiagnosis{inCause: "If it has moved to b", outcome: finding.OutcomeUnknown, mayLoseRecords: true}
 	case fault == &flows.GroupMovedAndStopped:
@@ -54,6 +54,9 @@ func TestTargetFaultsInWorlds(t *testing.T) {
 				j.w.AddFinalFault(fault)
 				j.r = diagnoseScenario(j.w)
 				want := wantedDiagnosis(j.w, fault)
+				if fault == &flows.TwoFlows && j.r.Summary.Outcome == finding.OutcomeSkipsRecords {
+					want.severity = finding.Error // the group has members on its source
+				}
 				j.expectNamed(t, fault.Codes[0], want)
 				outcomes[j.expectOutcome(t, want)]++
 			}

@@ -111,7 +111,7 @@ func TestCommitOfUnknownAuthorIsNoMove(t *testing.T) {
 }
 
 func TestFailbackIsNamed(t *testing.T) {
-	runCheckCases(t, 303, []checkCase{{name: "back on the source", want: finding.Warning, inCause: "as after a failback", change: func(s *snapshot.Snapshot) {
+	runCheckCases(t, 303, []checkCase{{name: "back on the source", want: finding.Error, inCause: "as after a failback", change: func(s *snapshot.Snapshot) {
 		moveBilling(s)
 		source, _ := billingOn(s, 0)
 		source.State = snapshot.KnownFact(kafka.StateStable)

@@ -44,6 +44,9 @@ func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *fi
 	}
 	if cause != nil && cause.check.Granularity == finding.PerGroupPartition {
 		cause.finding.Severity = finding.Warning // raised from info severity: it is the best known explanation
+		if outcome.SkipsAtHome(partition) && !cause.severityOverridden {
+			cause.finding.Severity = severity
+		}
 		return cause
 	}
 	f := partition.Flow

@@ -259,3 +259,10 @@ func isLeftUncommitted(row flow.GroupPartition, targetOffset int64) bool {
 	earlier, exists := row.InPreviousSnapshot()
 	return exists && earlier.TargetOffset().ValueOr(-1) == targetOffset
 }
+
+// SkipsAtHome reports whether a failover skips records, and no move to the target can explain the offset there. It is false
+// for the diagnosis before a move, whose plan deals with such an offset and which every error would hold up.
+func SkipsAtHome(row flow.GroupPartition) bool {
+	f := row.Flow
+	return Predict(row).Outcome == finding.OutcomeSkipsRecords && residence.Of(f, row.Group).IsSurelyOnSource() && !f.Model.IsForMove
+}

@@ -7,8 +7,11 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // SetExactOffsetsSteps returns the mm2doctor translate steps that find and commit exact target offsets. It skips groups with members on the target.
@@ -21,41 +24,95 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 		return nil
 	}
 	var commands []string
+	isRewind := slices.Contains(flags, "--allow-rewind")
 	for _, batch := range translateBatches(f, rows) {
 		var groups []string
 		for _, group := range distinct(batch, groupOfRow) {
 			groups = append(groups, "--group", flow.QuotePattern(group))
 		}
 		words := []string{TranslateCommand(f, groups...)}
-		for _, topic := range distinct(batch, topicOfRow) {
-			words = append(words, "--topic", finding.ShellQuote(flow.QuotePattern(topic)))
+		if topics := distinct(batch, topicOfRow); !isRewind || !areAllTopicsOf(f, distinct(batch, groupOfRow), topics) {
+			for _, topic := range topics {
+				words = append(words, "--topic", finding.ShellQuote(flow.QuotePattern(topic)))
+			}
 		}
 		commands = append(commands, strings.Join(append(words, flags...), " "))
 	}
 	apply := "apply the plan; to confirm, type the target's alias or pass --yes"
+	if isRewind {
+		apply = "check the plan that this shows, and confirm it"
+	}
 	running := slices.DeleteFunc(distinct(rows, groupOfRow), func(group string) bool { return !f.Src.GroupHasMembers(group) })
 	if len(running) > 0 { // a plan is refused if a group commits on the source before the write
 		apply = fmt.Sprintf("apply the plan while the consumers of %s are stopped on %s, then start them again",
 			flow.JoinTruncated(running, 3), f.Source)
 	}
 	change := gate.Set
-	if slices.Contains(flags, "--allow-rewind") {
+	if isRewind {
 		change = gate.Rewind
 	}
 	effects := slices.Concat(
 		OnGroups(change, f.Target, distinct(rows, groupOfRow)...),
 		OnGroups(gate.Stop, f.Source, running...),
 		OnGroups(gate.Start, f.Source, running...))
-	return []Step{
-		ManualStep{Text: "review the plan; nothing is written", Command: strings.Join(commands, " &&\n")},
-		ManualStep{
-			Text:             apply,
-			Command:          strings.Join(commands, " --apply &&\n") + " --apply",
-			Undo:             "run mm2doctor translate rollback with the journal named in the output",
-			SetsExactOffsets: true,
-			Effects:          effects,
-		},
+	write := ManualStep{
+		Text:             apply,
+		Command:          strings.Join(commands, " --apply &&\n") + " --apply",
+		Undo:             "run mm2doctor translate rollback with the journal named in the output",
+		SetsExactOffsets: true,
+		Effects:          effects,
 	}
+	if isRewind {
+		return []Step{write}
+	}
+	return []Step{ManualStep{Text: "review the plan; nothing is written", Command: strings.Join(commands, " &&\n")}, write}
+}
+
+// areAllTopicsOf reports whether the groups have no offset in any other topic, on either cluster, so that --topic would change nothing.
+func areAllTopicsOf(f *flow.Flow, groups, topics []string) bool {
+	isOther := func(o snapshot.CommittedOffset) bool { return !slices.Contains(topics, o.Topic) }
+	isOtherOnTarget := func(o snapshot.CommittedOffset) bool {
+		topic, _ := f.SourceTopicOf(o.Topic)
+		return !slices.Contains(topics, topic)
+	}
+	return len(f.Model.Snap.Scope.Topics) == 0 && !slices.ContainsFunc(groups, func(group string) bool {
+		onSource, onTarget := flow.LookupGroup(f.Src, group).OrZero(), flow.LookupGroup(f.Dst, group).OrZero()
+		isComplete := !f.Model.IsFromPaste() && onSource.Offsets.Known() && !onTarget.Offsets.Unknown()
+		return !isComplete || slices.ContainsFunc(onSource.Offsets.OrZero(), isOther) || slices.ContainsFunc(onTarget.Offsets.OrZero(), isOtherOnTarget)
+	})
+}
+
+// RewindFix lowers target offsets that are too high. What raised them has usually raised the group's others too, where the
+// offset syncs may not prove it, so the fix also covers each other topic in which exact offsets do no harm.
+func RewindFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
+	groups, all := distinct(rows, groupOfRow), slices.Clone(rows)
+	for _, group := range groups {
+		for _, ofTopic := range groupBy(f.PartitionsOfGroup(group), topicOfRow) {
+			if !slices.ContainsFunc(ofTopic, mayBeHarmedByRewind) {
+				all = append(all, ofTopic...)
+			}
+		}
+	}
+	whom := flow.JoinTruncated(groups, 3) + " on " + f.Target
+	text := "Rewind " + whom + "."
+	switch {
+	case slices.ContainsFunc(rows, residence.MayBeRealProgress): // the gate adds the condition, and the fix is shown without its command
+		text = "Rewind " + whom + " with translate --allow-rewind."
+	case slices.ContainsFunc(groups, func(group string) bool { return !residence.Of(f, group).IsSurelyOnSource() }):
+		text = fmt.Sprintf("If the offsets on %s are the real progress, rewind %s.", f.Source, whom)
+	}
+	return Fix{Mode: mm2.ModeKafka, Text: text, Steps: SetExactOffsetsSteps(f, all, "--allow-rewind")}
+}
+
+// mayBeHarmedByRewind is also true where translate might refuse, and so fail for the whole group.
+func mayBeHarmedByRewind(row flow.GroupPartition) bool {
+	sourceOffset := row.SourceOffset().ValueOr(-1)
+	isInSourceLog := sourceOffset >= row.SourcePartition().OrZero().Start.OrZero() && sourceOffset <= offsetbounds.SourceEndOrUnbounded(row)
+	if !isInSourceLog || !row.TargetOffset().Known() || !row.TargetPartition().Known() || residence.MayBeRealProgress(row) {
+		return true
+	}
+	wouldBeRaisedAgain := row.Checkpoint().OrZero().Upstream > sourceOffset
+	return wouldBeRaisedAgain || row.SyncSummary().Known() && row.SyncSummary().OrZero().Rewinds > 0 || offsetbounds.AbsentRecords(row).Total().Min > 0
 }
 
 // translateBatches splits rows among commands. A command covers each of its topics for each of its groups, so a group

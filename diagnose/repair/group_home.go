@@ -44,7 +44,7 @@ func SettleHomeFix(f *flow.Flow, group string) Fix {
 			group, home)
 	default:
 		fix.Text = fmt.Sprintf("Declare the group's home in .mm2doctor.yaml, as homes: {%q: %s}, or with %s if it lives there. "+
-			"If cutover has moved it, pass the directory of the waves instead. Only a group that lives on %[2]s may need a rewind.",
+			"Only a group that lives on %[2]s may need a rewind.",
 			flow.QuotePattern(group), f.Source, f.Target)
 	}
 	return fix

@@ -164,9 +164,19 @@ func clusterArgs(flag, alias string, c *flow.Cluster) string {
 	return out
 }
 
+// flowFlag selects the flow, unless the configuration of the run is known to have no other.
+func flowFlag(f *flow.Flow) string {
+	snap, all := f.Model.Snap, f.Model.AllFlows
+	hasSeenAll := snap.Inputs != nil && snap.Inputs.HasConfiguration && len(snap.Scope.Flows) == 0 && !f.Model.IsFromPaste()
+	if hasSeenAll && len(all) == 1 && all[0].Name() == f.Name() {
+		return ""
+	}
+	return "--flow " + finding.ShellQuote(f.Source+":"+f.Target)
+}
+
 // TranslateCommand returns the mm2doctor translate command for a flow. args are flag and value pairs; a boolean flag has the value "".
 func TranslateCommand(f *flow.Flow, args ...string) string {
-	words := []string{"translate", MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source + ":" + f.Target)}
+	words := []string{"translate", MM2DoctorInputArgs(f), flowFlag(f)}
 	if f.Moves != nil && f.Moves.Dir != "" {
 		words = append(words, finding.ShellQuote(f.Moves.Dir))
 	}
@@ -186,8 +196,7 @@ func CompareTopicCommand(f *flow.Flow, topic, shows string) finding.SuggestedCom
 	return finding.SuggestedCommand{
 		Cluster: f.Target,
 		LookFor: shows,
-		Command: MM2DoctorCommand("compare", MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source+":"+f.Target),
-			"--topic", finding.ShellQuote(topic)),
+		Command: MM2DoctorCommand("compare", MM2DoctorInputArgs(f), flowFlag(f), "--topic", finding.ShellQuote(topic)),
 	}
 }
 

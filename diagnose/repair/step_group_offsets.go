@@ -209,9 +209,8 @@ func DeleteTargetOffsetsSteps(rows []flow.GroupPartition) (steps []Step) {
 func DeleteTargetOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
 	return Fix{
 		Mode: mm2.ModeKafka,
-		Text: fmt.Sprintf("If the committed offset on %s is correct: delete the group's offsets for the target topic "+
-			"while the group is empty on %s. MirrorMaker 2 then commits the checkpoint offset without a restart.",
-			f.Source, f.Target),
+		Text: fmt.Sprintf("If the offsets on %s are correct, delete those on %s while the group is empty there. "+
+			"MirrorMaker 2 then commits its checkpoints.", f.Source, f.Target),
 		Steps:  DeleteTargetOffsetsSteps(rows),
 		WaitMs: NextCommitWaitMs(f),
 	}

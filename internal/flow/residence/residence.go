@@ -35,6 +35,11 @@ func (r Residence) MayBelongOnTarget() bool {
 	return r.MayBeDrill || r.Home == OnTarget
 }
 
+// IsSurelyOnSource reports whether the source is the group's home by more than traces: it runs only there, or is assigned there.
+func (r Residence) IsSurelyOnSource() bool {
+	return r.Home == OnSource && (r.Runs == OnSource || r.Assigned.Home == OnSource) && !r.MayBelongOnTarget()
+}
+
 var residenceCache flow.Cache[Residence]
 
 // Of says where a group lives. If the source cannot be reached, a group of an active/active pair lives on the

@@ -62,11 +62,12 @@ func (p offsetBeyondLogEnd) Finding() *finding.Finding {
 
 func (offsetBeyondLogEnd) Fixes(m check.MergedFinding) []repair.Fix {
 	if rows := m.GroupPartitions(); !slices.ContainsFunc(rows, mayHaveCheckpointBeyondEnd) {
-		text := "No checkpoint has this offset, so MirrorMaker 2 will not restore it. Rewind the group on " + m.Flow.Target + " with mm2doctor translate."
+		fix := repair.RewindFix(m.Flow, rows)
+		fix.Text += " No checkpoint has this offset, so MirrorMaker 2 will not restore it."
 		if slices.ContainsFunc(rows, flow.GroupPartition.ActiveOnTarget) {
-			text += " A group must have no members there for that."
+			fix.Text += " For mm2doctor translate, a group must have no members there."
 		}
-		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, rows, "--allow-rewind")...)
+		return []repair.Fix{fix}
 	}
 	return repair.WrongCheckpointsFixes(m.Flow, m.GroupPartitions(), false)
 }

@@ -2,8 +2,10 @@ package accuracy
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -37,11 +39,24 @@ func findUntranslatedOffset(row flow.GroupPartition) check.Problem {
 	if !equalsSourceOffset || isFromCheckpoint {
 		return nil
 	}
-	limit, isTooHigh := exceededLimit(row, offset, offset)
-	if !isTooHigh || mayBeCoincidence(row, offset) {
-		return nil
+	if limit, isTooHigh := exceededLimit(row, offset, offset); isTooHigh && !mayBeCoincidence(row, offset) {
+		return untranslatedCommit{row, limit}
 	}
-	return untranslatedCommit{row, limit}
+	// Before a move, MM2D-303 stays: the plan deals with the offset, and an error would hold the move up.
+	if failover := outcome.Predict(row); failover.Outcome == finding.OutcomeSkipsRecords && failover.Obstacle == nil &&
+		hasOtherEqualOffset(row) && !row.Flow.Model.IsForMove {
+		return untranslatedCommit{row, targetOffsetLimit{sourceOffset: offset, atMost: new(offset - failover.Skipped.Min)}}
+	}
+	return nil
+}
+
+// hasOtherEqualOffset reports whether the group has a second offset that is the same on both clusters, and that no
+// checkpoint explains. Two are no coincidence.
+func hasOtherEqualOffset(row flow.GroupPartition) bool {
+	return slices.ContainsFunc(row.Flow.PartitionsOfGroup(row.Group), func(other flow.GroupPartition) bool {
+		offset, isSame := other.TargetOffset().OrZero(), other.Topic == row.Topic && other.Part == row.Part
+		return !isSame && offset > other.Checkpoint().OrZero().Downstream && offset == other.SourceOffset().OrZero()
+	})
 }
 
 // syncsHaveEqualOffsets reports whether the offset syncs have equal upstream and downstream offsets. A checkpoint with
@@ -67,10 +82,10 @@ func mayLeaveUntranslated(f *flow.Flow) bool {
 }
 
 // describeUntranslated fills in the cause, consequence, evidence and commands of a finding about an offset that was not
-// translated. what says which offset that is: "the checkpoint" or "the target offset".
-func describeUntranslated(fd *finding.Finding, what string, row flow.GroupPartition, limit targetOffsetLimit) {
+// translated. where says whether that is in the checkpoint or on the target.
+func describeUntranslated(fd *finding.Finding, where string, row flow.GroupPartition, limit targetOffsetLimit) {
 	f := row.Flow
-	fd.Cause = fmt.Sprintf("%s equals the untranslated source offset %d, but %s", what, limit.sourceOffset, limit)
+	fd.Cause = fmt.Sprintf("%s has the untranslated source offset %d of %s-%d %s, but %s", row.Group, limit.sourceOffset, row.Topic, row.Part, where, limit)
 	fd.Consequence = "On " + f.Target + ", the group's offset points to the wrong record, or to no record. " +
 		"Consumers skip " +
 		"records or get duplicates."
@@ -92,11 +107,10 @@ func (p untranslatedCheckpoint) Finding() *finding.Finding {
 	fd := &finding.Finding{}
 	offset := p.limit.sourceOffset // the checkpoint may predate the current source offset
 	fd.AddEvidence("C", finding.FormatOffsetPair(offset, offset))
-	describeUntranslated(fd, "the checkpoint", p.row, p.limit)
+	describeUntranslated(fd, "in its checkpoint", p.row, p.limit)
 	if mayLeaveUntranslated(p.row.Flow) {
 		fd.Bugs = []string{"KAFKA-12635"}
-		fd.Cause += ". Versions up to 3.2.3 leave an offset untranslated if they have not read an offset sync for " +
-			"the partition yet (KAFKA-12635)"
+		fd.Cause += ". Up to 3.2.3, that happens without an offset sync (KAFKA-12635)"
 	}
 	return fd
 }
@@ -114,10 +128,15 @@ type untranslatedCommit struct {
 
 func (p untranslatedCommit) Finding() *finding.Finding {
 	fd := &finding.Finding{Kind: kindCommitOnly}
-	describeUntranslated(fd, "the target offset", p.row, p.limit)
+	describeUntranslated(fd, "on "+p.row.Flow.Target, p.row, p.limit)
 	return fd
 }
 
 func (untranslatedCommit) Fixes(m check.MergedFinding) []repair.Fix {
-	return repair.WithHomeFirst(m.GroupPartitions(), []repair.Fix{repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions())})
+	rows := m.GroupPartitions()
+	fixes := []repair.Fix{repair.DeleteTargetOffsetsFix(m.Flow, rows)}
+	if rewind := repair.RewindFix(m.Flow, rows); len(rewind.Steps) > 0 && !slices.ContainsFunc(rows, flow.GroupPartition.ActiveOnTarget) {
+		fixes = slices.Insert(fixes, 0, rewind)
+	}
+	return repair.WithHomeFirst(rows, fixes)
 }

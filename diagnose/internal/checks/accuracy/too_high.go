@@ -12,7 +12,7 @@ import (
 type targetOffsetLimit struct {
 	sourceOffset int64
 	logEnd       int64
-	sync         *snapshot.Sync // the offset sync that sets the limit; nil if the target's log end offset does
+	atMost       *int64 // by the offset syncs; nil if the target's log end offset sets the limit
 }
 
 // exceededLimit reports whether targetOffset is provably too high for sourceOffset, and returns the limit that it
@@ -29,18 +29,17 @@ func exceededLimit(row flow.GroupPartition, targetOffset, sourceOffset int64) (t
 	spans := append([]snapshot.SyncStoreSlotSpan{{Sync: syncs.Newest}, {Sync: syncs.Oldest}}, syncs.TwoPointerSlots...)
 	for _, span := range spans {
 		if isSkipped(span.Sync, targetOffset, sourceOffset) {
-			return targetOffsetLimit{sourceOffset: sourceOffset, sync: new(span.Sync)}, true
+			return targetOffsetLimit{sourceOffset: sourceOffset, atMost: new(span.Sync.Downstream)}, true
 		}
 	}
 	return targetOffsetLimit{}, false
 }
 
 func (l targetOffsetLimit) String() string {
-	if l.sync == nil {
-		return fmt.Sprintf("the log end offset of the target topic is %d", l.logEnd)
+	if l.atMost == nil {
+		return fmt.Sprintf("the target partition ends at %d", l.logEnd)
 	}
-	return fmt.Sprintf("offset sync %s maps source offset %d to at most %d",
-		flow.FormatSyncOffsets(*l.sync), l.sourceOffset, l.sync.Downstream)
+	return fmt.Sprintf("the offset syncs map it to at most %d", *l.atMost)
 }
 
 // isCheckpointSuperseded reports whether a wrong checkpoint no longer matters: the group has since committed another

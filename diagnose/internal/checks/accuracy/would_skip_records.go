@@ -66,9 +66,8 @@ type skippedRecord struct {
 func (p skippedRecord) newFinding() *finding.Finding {
 	f, atLeast := p.row.Flow, p.targetOffset-p.sync.Downstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group's offset on %s is %d, but should be %d or lower. Its offset on %s is %d, "+
-			"and an offset sync maps source offset %d to target offset %d",
-			f.Target, p.targetOffset, p.sync.Downstream, f.Source, p.sourceOffset, p.sync.Upstream, p.sync.Downstream),
+		Cause: fmt.Sprintf("%s has offset %d for %s-%d on %s, but should have at most %d",
+			p.row.Group, p.targetOffset, p.row.Topic, p.row.Part, f.Target, p.sync.Downstream),
 		Consequence: fmt.Sprintf("A consumer that fails over skips at least %s offsets; they exist on %s but are "+
 			"never consumed.", finding.FormatCount(atLeast), f.Target),
 	}
@@ -99,7 +98,7 @@ type skippingCheckpoint struct {
 func (p skippingCheckpoint) Finding() *finding.Finding {
 	fd, c := p.newFinding(), p.checkpoint
 	fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
-	fd.Cause += fmt.Sprintf(". The wrong offset came from MirrorMaker 2, whose checkpoint (%d -> %d) is also too high",
+	fd.Cause += fmt.Sprintf(". It came from MirrorMaker 2, whose checkpoint (%d -> %d) is also too high",
 		c.Upstream, c.Downstream)
 	if p.row.Flow.MayExtrapolate() {
 		fd.Bugs = []string{"KAFKA-12468"}
@@ -117,29 +116,22 @@ type skippingCommit struct{ skippedRecord }
 func (p skippingCommit) Finding() *finding.Finding {
 	fd, f := p.newFinding(), p.row.Flow
 	fd.Kind = kindCommitOnly
-	if before, isConsuming := p.row.PreviousSourceOffset(); isConsuming {
+	fd.Cause += ". No checkpoint explains it"
+	before, isConsuming := p.row.PreviousSourceOffset()
+	if isConsuming {
 		fd.AddEvidence("U before", before)
-		fd.Cause += fmt.Sprintf(". The group is consuming on %s, so its offset there is the correct one", f.Source)
-		return fd
 	}
-	fd.Severity = finding.Warning
-	fd.Cause += fmt.Sprintf(". No checkpoint explains the offset. If it was set manually, by another tool or in a "+
-		"drill, it skips records. If the group has failed over to %s, it is correct. Run diagnose with --observe 1m "+
-		"to see whether "+
-		"the group is still consuming on %s", f.Target, f.Source)
+	if !isConsuming && !outcome.SkipsAtHome(p.row) {
+		fd.Severity = finding.Warning
+	}
+	if isConsuming || residence.Of(f, p.row.Group).IsSurelyOnSource() {
+		fd.Cause += ", and the group lives on " + f.Source
+	} else {
+		fd.Cause += ". It is correct only if the group has failed over; --observe 1m may show that"
+	}
 	return fd
 }
 
 func (skippingCommit) Fixes(m check.MergedFinding) []repair.Fix {
-	var steps []repair.Step
-	for _, row := range m.GroupPartitions() {
-		to := int64(repair.Earliest)
-		if below, ok := nearestSyncBelow(row, row.SourceOffset().ValueOr(-1)); ok {
-			to = below.Downstream
-		}
-		steps = append(steps, repair.ResetOffsetStep{Text: "rewind the offset", Row: row, To: to, IsDestructive: true})
-	}
-	text := fmt.Sprintf("If the committed offset on %s is correct: rewind the group on %s to an offset that skips "+
-		"nothing, while the group is empty there. This causes some duplicates.", m.Flow.Source, m.Flow.Target)
-	return repair.WithHomeFirst(m.GroupPartitions(), repair.KafkaFix(text, 0, steps...))
+	return repair.WithHomeFirst(m.GroupPartitions(), []repair.Fix{repair.RewindFix(m.Flow, m.GroupPartitions())})
 }

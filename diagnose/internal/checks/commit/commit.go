@@ -14,7 +14,7 @@ var Checks = []check.Check{
 	syncDisabled, syncDisabledWithoutGroups, activeOnTarget, aheadOfCheckpoint, behindCheckpoint,
 	movedAndRunning, movedAndStopped, homeUnknown, awayFromHome,
 	// Conflicts with other users of the group.
-	typeConflict, otherTypeConflict, activeOnBoth, bothFlows, oppositeFlowCommits, towardsHome, twoFlows, renamed, rewound, otherTopic,
+	typeConflict, otherTypeConflict, activeOnBoth, standaloneOnBoth, bothFlows, oppositeFlowCommits, towardsHome, twoFlows, renamed, rewound, otherTopic,
 	// Offsets that the broker expires, rejects or cannot serve.
 	expired, outOfRange, negativeOffset, metadataTooLarge, leaderEpoch,
 	// Drills, declared or not.

@@ -16,11 +16,8 @@ func stopConsumersFix(f *flow.Flow, group, consumers, closing string) repair.Fix
 	return repair.Fix{
 		Mode:   mm2.ModeKafka,
 		WaitMs: repair.NextCommitWaitMs(f),
-		Text:   closing,
-		Steps: []repair.Step{
-			stopConsumersStep(f, group, ": "+consumers),
-			repair.ManualStep{Text: "verify that the group is empty", Command: describeGroupOnTargetCommand(f, group, "--state")},
-		},
+		Text:   fmt.Sprintf("Stop its consumers on %s: %s. %s", f.Target, consumers, closing),
+		Steps:  []repair.Step{stopConsumersStep(f, group, ": "+consumers)},
 	}
 }
 
@@ -31,12 +28,11 @@ func stopOrExcludeFixes(row flow.GroupPartition, stop, exclude repair.Fix) []rep
 	case r.Assigned.Home == residence.OnTarget:
 		return []repair.Fix{exclude}
 	case residence.IsBeingLeft(f): // the gate asks which side is production
-		stop.Text = fmt.Sprintf("%s must not run on %s. %s", row.Group, f.Target, stop.Text)
 	case r.MayBelongOnTarget():
 		stop.If = gate.NotLivingOn(f.Target, row.Group)
-		stop.Text = fmt.Sprintf("If it has moved there, %s. %s", r.HowToAssign(), stop.Text)
+		stop.Text = fmt.Sprintf("%s If it has moved there, %s instead.", stop.Text, r.HowToAssign())
 	default:
-		stop.Text = fmt.Sprintf("If %s is the active cluster, %s must not run on %s. %s", f.Source, row.Group, f.Target, stop.Text)
+		stop.Text = fmt.Sprintf("If %s is the active cluster: %s", f.Source, stop.Text)
 	}
 	return []repair.Fix{stop, exclude}
 }
@@ -70,9 +66,8 @@ func groupsOf(rows []flow.GroupPartition) (groups []string) {
 func failBackFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	fix := repair.Fix{
 		Mode: mm2.ModeKafka,
-		Text: fmt.Sprintf("Only if the group really processed the records on %[1]s (a failover, not a drill): move "+
-			"its offsets on %[2]s past those records. Do so before the group runs on %[2]s again.",
-			f.Target, f.Source),
+		Text: fmt.Sprintf("Only if the group really processed the records on %s (a failover, not a drill): "+
+			"use translate --reverse before it runs on %s again.", f.Target, f.Source),
 	}
 	for _, group := range groupsOf(rows) {
 		fix.Steps = append(fix.Steps, repair.ManualStep{
@@ -81,15 +76,4 @@ func failBackFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 		})
 	}
 	return fix
-}
-
-// rewindToExactOffsetsFix returns a fix that lowers the target offsets to the values found by comparing records.
-func rewindToExactOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
-	return repair.Fix{
-		Mode: mm2.ModeKafka,
-		Text: fmt.Sprintf("If the offset on %[2]s is left over from a drill, or the group was rewound on %[1]s, "+
-			"rewind the group on %[2]s with mm2doctor translate. The group must have no members there. You can "+
-			"undo the rewind.", f.Source, f.Target),
-		Steps: repair.SetExactOffsetsSteps(f, rows, "--allow-rewind"),
-	}
 }

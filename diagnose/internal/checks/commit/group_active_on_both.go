@@ -155,9 +155,8 @@ func (p consumptionOnBoth) Finding() *finding.Finding {
 	source, target := p.onSource, p.onTarget
 	f, group := source.row.Flow, source.row.Group
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group is consuming on both clusters. While mm2doctor watched, the group's offset "+
-			"moved from %d to %d on %s. Its offset on %s moved from %d to %d, which matches no known checkpoint",
-			source.before, source.now, f.Source, f.Target, target.before, target.now),
+		Cause: fmt.Sprintf("%s commits on both clusters. For %s-%d, its offset on %s just moved from %d to %d, which matches no checkpoint",
+			group, target.row.Topic, target.row.Part, f.Target, target.before, target.now),
 		Consequence: "Both clusters process the same records. If the group briefly has " +
 			"no members on " + f.Target + ", ",
 		Bugs: []string{"KAFKA-19794"},
@@ -182,24 +181,31 @@ func (p consumptionOnBoth) Finding() *finding.Finding {
 	}
 	if !p.hasTargetMembers {
 		fd.Severity = finding.Warning
-		fd.Cause += ". The group has no members on " + f.Target + ", so the commits come from a consumer that uses " +
-			"assign(), or from someone setting offsets"
+		fd.Cause += ". Without members, that is a consumer that uses assign(), or a tool"
 	}
 	return fd
 }
 
 func (c offsetChange) String() string { return fmt.Sprintf("%d, then %d", c.before, c.now) }
 
-func (p consumptionOnBoth) Fixes(m check.MergedFinding) []repair.Fix {
-	f, group := m.Flow, p.onSource.row.Group
-	consumers := "consumers that use assign() are not members; look for any client that commits as " + group
-	if p.hasTargetMembers {
-		consumers = memberList(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())
+// Describe narrows the subject only for the report, since the finding explains those of all the group's partitions.
+func (p consumptionOnBoth) Describe(fd *finding.Finding) {
+	fd.Subject = p.onTarget.row.FindingSubject()
+}
+
+func (p consumptionOnBoth) Fixes(check.MergedFinding) []repair.Fix {
+	return stopOneSideFixes(p.onTarget.row)
+}
+
+func stopOneSideFixes(row flow.GroupPartition) []repair.Fix {
+	f, group := row.Flow, row.Group
+	consumers := "any client that commits as " + group
+	if row.ActiveOnTarget() {
+		consumers = memberList(row.TargetGroup().OrZero().Members.OrZero())
 	}
-	ifBoth := fmt.Sprintf("If both should consume: give the consumers on %s their own group ID.", f.Target)
-	ifMoved := fmt.Sprintf("If the group has moved to %s: stop its consumers on %s. Add the group to groups.exclude "+
-		"of %s", f.Target, f.Source, f.Name())
-	exclude := excludeGroupsFix(f, m.GroupPartitions(), ifMoved)
+	ifBoth := "If both should consume, give each its own group ID."
+	ifMoved := fmt.Sprintf("If it has moved to %s, stop its consumers on %s and add it to groups.exclude of %s", f.Target, f.Source, f.Name())
+	exclude := repair.ExcludeGroupsFix(f, []string{group}, ifMoved)
 	exclude.Effects = repair.OnGroups(gate.Stop, f.Source, group)
-	return stopOrExcludeFixes(p.onTarget.row, stopConsumersFix(f, group, consumers, ifBoth), exclude)
+	return stopOrExcludeFixes(row, stopConsumersFix(f, group, consumers, ifBoth), exclude)
 }

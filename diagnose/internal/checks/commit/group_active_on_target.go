@@ -77,7 +77,7 @@ func (p membersOnTarget) Finding() *finding.Finding {
 	if len(members) > 0 {
 		count = finding.CountWithNoun(len(members), "member")
 	}
-	fd := &finding.Finding{Cause: fmt.Sprintf("group %s has %s on %s (state %s)", row.Group, count, f.Target, state)}
+	fd := &finding.Finding{Cause: fmt.Sprintf("%s has %s on %s", row.Group, count, f.Target)}
 	fd.AddEvidence("state on "+f.Target, string(state))
 	fd.AddEvidence("members", len(members))
 	if offset, ok := row.SourceOffset().Value(); ok {
@@ -92,14 +92,13 @@ func (p membersOnTarget) Finding() *finding.Finding {
 		p.describeBlockedCommit(fd)
 	case p.runsOnBoth:
 		fd.Severity = finding.Warning
-		fd.Cause += fmt.Sprintf(", as when a test consumer uses its ID, while it also consumes %s on %s. The broker "+
-			"rejects MirrorMaker 2's commits while the group has members", row.Topic, f.Source)
+		fd.Cause += fmt.Sprintf(", as when a test consumer uses its ID, and also consumes %s on %s. The broker "+
+			"rejects MirrorMaker 2's commits meanwhile", row.Topic, f.Source)
 		fd.Consequence = fmt.Sprintf("The group's offsets on %s do not follow those on %s. A failover skips whatever "+
 			"only the consumers on %[1]s have read.", f.Target, f.Source)
 	case p.mayBlockCommit:
 		fd.Severity = finding.Warning
-		fd.Cause += ". The broker rejects MirrorMaker 2's commits while the group has members. Only the group's " +
-			"checkpoint can show whether a commit is pending"
+		fd.Cause += ", so the broker rejects MirrorMaker 2's commits. Only its checkpoint can show whether one is pending"
 		fd.Consequence = "The group's offsets on " + f.Target + " are not synced from " + f.Source + ". This is " +
 			"expected after a failover."
 	default:
@@ -119,13 +118,13 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 		origin = "C"
 	}
 	fd.AddEvidence("waiting", fmt.Sprintf("%s = %d", origin, p.blocked.offset))
-	fd.Cause += ". The broker rejects MirrorMaker 2's commit while the group has members (UNKNOWN_MEMBER_ID). "
+	fd.Cause += fmt.Sprintf(", so the broker rejects MirrorMaker 2's commits (UNKNOWN_MEMBER_ID). For %s-%d, ", p.row.Topic, p.row.Part)
 	if p.row.TargetOffset().Absent() {
-		fd.Cause += fmt.Sprintf("The group has no offset there, although it should have %d", p.blocked.offset)
+		fd.Cause += fmt.Sprintf("it has no offset there, but should have %d", p.blocked.offset)
 		fd.Consequence = "The group gets no offsets on " + f.Target + ". After a failover, auto.offset.reset decides where it starts."
 		return
 	}
-	fd.Cause += fmt.Sprintf("The group's offset there stays at %s, although it should advance to %d", targetOffsetText(p.row), p.blocked.offset)
+	fd.Cause += fmt.Sprintf("its offset there stays at %s, but should advance to %d", targetOffsetText(p.row), p.blocked.offset)
 	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ". After a " +
 		"failover, the group continues from the offsets that its consumers on " + f.Target + " commit."
 }
@@ -134,19 +133,15 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 // has failed over.
 func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 	f, group, members := m.Flow, p.row.Group, p.row.TargetGroup().OrZero().Members.OrZero()
-	closing := "MirrorMaker 2 commits the offset once the group is empty."
+	closing := "MirrorMaker 2 commits once the group is empty."
+	ifMoved := fmt.Sprintf("If %s has moved to %s, add it to groups.exclude of %s against a rewind (KAFKA-19794)", group, f.Target, f.Name())
+	if p.runsOnBoth {
+		closing = "Give a test consumer its own group ID."
+		ifMoved = fmt.Sprintf("If it is moving to %[3]s, or belongs on both clusters (declare homes: {%[1]q: [%[2]s, %[3]s]} in "+
+			".mm2doctor.yaml), add it to groups.exclude of %[4]s", group, f.Source, f.Target, f.Name())
+	}
 	if slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.InstanceID != "" }) {
-		closing += " A static member (group.instance.id) stays in the group until its session times out."
-	}
-	if p.runsOnBoth {
-		closing = "Give a test consumer its own group ID. " + closing
-	}
-	ifMoved := fmt.Sprintf("If %[2]s has moved to %[1]s, MirrorMaker 2 may rewind it there when its "+
-		"consumers restart (KAFKA-19794). Add the group to groups.exclude of %[3]s",
-		f.Target, group, f.Name())
-	if p.runsOnBoth {
-		ifMoved = fmt.Sprintf("If it is meant to run on both clusters, declare homes: {%q: [%s, %s]} in .mm2doctor.yaml. "+
-			"In that case, and also if it is moving to %[3]s, add the group to groups.exclude of %s", group, f.Source, f.Target, f.Name())
+		closing += " A static member (group.instance.id) stays until its session times out."
 	}
 	stop := stopConsumersFix(f, group, memberList(members), closing)
 	return stopOrExcludeFixes(p.row, stop, excludeGroupsFix(f, m.GroupPartitions(), ifMoved))

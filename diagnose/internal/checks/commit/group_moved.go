@@ -113,7 +113,7 @@ func (p movedGroup) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	fixes = append(fixes, failBackFix(f, rows))
 	isSettled := func(row flow.GroupPartition) bool { return !residence.Of(f, row.Group).MayBeDrill }
 	if drilled := slices.DeleteFunc(slices.Clone(rows), isSettled); len(drilled) > 0 && !p.row.ActiveOnTarget() {
-		fixes = append(fixes, rewindToExactOffsetsFix(f, drilled))
+		fixes = append(fixes, repair.RewindFix(f, drilled))
 	}
 	return fixes
 }

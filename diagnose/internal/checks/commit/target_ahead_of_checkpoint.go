@@ -59,6 +59,7 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 		return nil // translate and cutover do too, and the checkpoint would cause more duplicates
 	}
 	_, p.isConsumingOnSource = row.PreviousSourceOffset()
+	p.isAtHome = p.isConsumingOnSource || residence.Of(row.Flow, row.Group).IsSurelyOnSource()
 	return p
 }
 
@@ -85,9 +86,6 @@ func maxExactTargetOffset(row flow.GroupPartition, targetOffset int64) int64 {
 	}
 	if outcome.IsExcusedByCompaction(row) {
 		return max(bound, targetOffset)
-	}
-	if offsetbounds.RecordComparison(row) == nil {
-		return bound
 	}
 	failover := outcome.Predict(row)
 	if failover.Obstacle != nil {
@@ -120,6 +118,7 @@ type offsetAhead struct {
 	logEnd              int64 // on the target
 	predatesRewind      bool
 	isConsumingOnSource bool
+	isAtHome            bool // on the source, so that no failover explains the offset
 }
 
 // isBeyondLogEnd reports whether the target offset is beyond the log end, where no consumer can have committed it.
@@ -131,14 +130,14 @@ func (p offsetAhead) mayBeRight() bool { return p.offset <= p.exactAtMost && !p.
 
 // mayHaveFailedOver reports whether the group may have consumed on the target, so that only the target has its progress.
 func (p offsetAhead) mayHaveFailedOver() bool {
-	return p.offset > p.exactAtMost && !p.isBeyondLogEnd() && !p.isConsumingOnSource && p.row.IsIdleOnSource()
+	return p.offset > p.exactAtMost && !p.isBeyondLogEnd() && !p.isAtHome && p.row.IsIdleOnSource()
 }
 
 func (p offsetAhead) Finding() *finding.Finding {
 	switch {
 	case p.mayBeRight():
 		return &finding.Finding{Severity: finding.Info, Kind: check.KindHarmless}
-	case p.isConsumingOnSource && !p.isBeyondLogEnd():
+	case p.isConsumingOnSource && !p.isBeyondLogEnd(), outcome.SkipsAtHome(p.row):
 		return &finding.Finding{Severity: finding.Error}
 	}
 	return &finding.Finding{Severity: finding.Warning}
@@ -159,69 +158,61 @@ func (p offsetAhead) Describe(fd *finding.Finding) {
 		repair.DescribeGroupCommand(f.Src, row.Group),
 	}
 
-	fd.Cause = fmt.Sprintf("the group's offset on %s is %d, although its checkpoint is only "+
-		"%d", f.Target, p.offset, checkpoint.Downstream)
-	if p.predatesRewind {
-		fd.Cause = fmt.Sprintf("the group was rewound on %s from at least %d to %d. Its offset on %s (%d) still "+
-			"reflects the "+
-			"earlier checkpoint", f.Source, checkpoint.Upstream, row.SourceOffset().OrZero(), f.Target, p.offset)
-	}
-	fd.Cause += ", and MirrorMaker 2 never lowers an offset. " + p.likelyReason() +
-		otherWriterHint(row)
+	fd.Cause = p.describeOffset() + ". MirrorMaker 2 never lowers it. " + p.likelyReason() + otherWriterHint(row)
 
-	const skips = "If the committed offset on %s is correct, a consumer that fails over skips %s %s offsets."
+	skips := "A consumer that fails over skips %s %s offsets."
+	if !p.isAtHome {
+		skips = "If the committed offset on " + f.Source + " is correct, a consumer that fails over skips %s %s offsets."
+	}
 	switch {
 	case p.mayBeRight():
 		fd.Consequence = ""
 	case p.offset > p.exactAtMost && offsetbounds.MayPassOnlyCompacted(row):
-		fd.Consequence = fmt.Sprintf(skips, f.Source, "whatever compaction has left of at least", finding.FormatCount(p.offset-p.exactAtMost))
+		fd.Consequence = fmt.Sprintf(skips, "whatever compaction has left of at least", finding.FormatCount(p.offset-p.exactAtMost))
 	case p.offset > p.exactAtMost:
-		fd.Consequence = fmt.Sprintf(skips, f.Source, "at least", finding.FormatCount(p.offset-p.exactAtMost))
+		fd.Consequence = fmt.Sprintf(skips, "at least", finding.FormatCount(p.offset-p.exactAtMost))
 	default:
-		fd.Consequence = fmt.Sprintf(skips, f.Source, "up to", finding.FormatCount(p.offset-checkpoint.Downstream))
+		fd.Consequence = fmt.Sprintf(skips, "up to", finding.FormatCount(p.offset-checkpoint.Downstream))
 	}
 }
 
-// likelyReason returns text that explains why the target offset is above the checkpoint. If two explanations are
-// possible, the text says how to tell them apart.
+func (p offsetAhead) describeOffset() string {
+	row := p.row
+	has := fmt.Sprintf("%s has offset %d for %s-%d on %s", row.Group, p.offset, row.Topic, row.Part, row.Flow.Target)
+	switch {
+	case p.isBeyondLogEnd():
+		return fmt.Sprintf("%s, beyond the log end offset %d", has, p.logEnd)
+	case p.offset > p.exactAtMost && p.isAtHome:
+		return fmt.Sprintf("%s, but should have at most %d", has, p.exactAtMost)
+	case p.predatesRewind:
+		return has
+	}
+	return fmt.Sprintf("%s, but its checkpoint is only %d", has, row.Checkpoint().OrZero().Downstream)
+}
+
+// likelyReason says where the offset may come from. If it may be correct, the text says when.
 func (p offsetAhead) likelyReason() string {
 	row, f := p.row, p.row.Flow
 	isOwnCommit := residence.WasConsumedOnTarget(row) && !p.isBeyondLogEnd()
 	switch {
-	case isOwnCommit && (p.isConsumingOnSource || f.Src.GroupHasMembers(row.Group)):
-		return fmt.Sprintf("The group's own consumers committed the higher offset. The group now runs on %s, as "+
-			"after a failback or a drill. Unless its progress on %s was translated back, it consumes those records "+
-			"again", f.Source, f.Target)
-	case isOwnCommit && residence.MayHaveMoved(row):
-		return fmt.Sprintf("The group's own consumers committed the higher offset, and the group is idle on %s. If "+
-			"it has moved to %s, %d is correct. If that was a drill, a failover skips what the drill consumed",
-			f.Source, f.Target, p.offset)
-	case residence.MayHaveMoved(row) && !p.mayBeRight():
-		return fmt.Sprintf("The group's own consumers may have committed the higher offset, and the group is idle on %s. If "+
-			"it has moved to %s, %d is correct. If that was a drill, a failover skips what the drill consumed",
-			f.Source, f.Target, p.offset)
+	case isOwnCommit && p.isAtHome:
+		return "Its own consumers committed it there, as after a failback or a drill"
+	case residence.MayHaveMoved(row) && (isOwnCommit || !p.mayBeRight()):
+		return fmt.Sprintf("If it has moved to %s, the offset is right; after a drill, it skips records", f.Target)
+	case p.predatesRewind:
+		return fmt.Sprintf("The group was rewound on %s from at least %d to %d", f.Source, row.Checkpoint().OrZero().Upstream, row.SourceOffset().OrZero())
 	case p.mayBeRight():
 		return p.whyItMayBeRight()
 	case offsetbounds.MayBeCopiedFromSource(row):
-		return fmt.Sprintf("The offset is beyond the log end offset of the target topic (%d), but fits the log on %s. It "+
-			"was probably copied from there without translation, unless the target topic was once longer", p.logEnd, f.Source)
+		return "It was probably copied from " + f.Source + " without translation"
 	case p.isBeyondLogEnd():
-		return fmt.Sprintf("The offset is beyond the log end offset of the target topic (%d), so no consumer on %s "+
-			"committed it. It is left over from an earlier checkpoint that was too high, or from a target topic that "+
-			"was longer", p.logEnd, f.Target)
-	case p.isConsumingOnSource:
-		return fmt.Sprintf("The group is consuming on %s, so a failover does not explain its offset on %s. That "+
-			"offset is too high", f.Source, f.Target)
-	case p.predatesRewind:
-		return fmt.Sprintf("The group's source offset corresponds to at most %d on %s. Run diagnose with --observe 1m "+
-			"to see whether "+
-			"the group is consuming from that source offset", p.exactAtMost, f.Target)
+		return "It is left over from a wrong checkpoint, or from a longer target topic"
+	case hasFreshCommitWithoutMembers(row):
+		return "It is new, so a consumer that uses assign() may also run on " + f.Target
+	case p.isAtHome:
+		return "The group was rewound on " + f.Source + ", or a drill or a tool set the offset"
 	}
-	return fmt.Sprintf("The group's offset on %[2]s (%[1]d) corresponds to at most offset %[3]d on %[4]s. If "+
-		"offset %[5]d was committed in a drill, or before the group was rewound on %[2]s, a failover skips "+
-		"records. If the group has failed over to %[4]s, %[5]d is "+
-		"correct. Run diagnose with --observe 1m to see whether the group is still consuming on %[2]s",
-		row.SourceOffset().OrZero(), f.Source, p.exactAtMost, f.Target, p.offset)
+	return "It is correct only if the group has failed over; --observe 1m may show that"
 }
 
 func (p offsetAhead) whyItMayBeRight() string {
@@ -229,16 +220,12 @@ func (p offsetAhead) whyItMayBeRight() string {
 	generations := f.PossibleReleases().TranslationGenerations
 	canCompareRecords := !f.Model.IsFromPaste() && offsetbounds.RecordComparison(row) == nil
 	switch {
-	case p.predatesRewind:
 	case canCompareRecords && outcome.Predict(row).Outcome == finding.OutcomeUnknown:
-		return "The offset syncs do not show whether the offset is too high. It may come from mm2doctor translate or " +
-			"follow, which are more precise than a checkpoint. Use --records to find out"
+		return "It may come from translate or follow; --records shows whether it is too high"
 	case generations.Has(mm2.Gen341) || generations.Has(mm2.Gen352):
-		return "Up to version 3.7.0, this is normal after a restart, which makes checkpoints less precise. Since " +
-			"3.7.1, it indicates a rewind or a commit by another client. Pass --mm2-version to find out which applies"
+		return "Up to 3.7.0, that is normal after a restart; --mm2-version gives the release"
 	}
-	return "The offset syncs do not show whether the offset is too high. After a rewind, a checkpoint may be less " +
-		"precise than the previous one"
+	return "The offset syncs do not show that it is too high"
 }
 
 var otherWriterCache flow.Cache[string]
@@ -262,6 +249,9 @@ func otherWriterHint(row flow.GroupPartition) string {
 	})
 }
 
+// FixesAllGroups is true because one translate command takes any number of groups.
+func (offsetAhead) FixesAllGroups() bool { return true }
+
 // Fixes returns alternatives. Setting an exact offset is not offered if the checkpoint predates a rewind on the source,
 // because MirrorMaker 2 would raise the offset to that checkpoint again.
 func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
@@ -273,7 +263,7 @@ func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 		}
 	}
 	if len(aboveCheckpoint) > 0 {
-		fixes = append(fixes, rewindToExactOffsetsFix(m.Flow, aboveCheckpoint))
+		fixes = append(fixes, repair.RewindFix(m.Flow, aboveCheckpoint))
 	}
 	// The rewind comes first: chosen wrongly, it causes duplicates, whereas this one skips records.
 	if slices.ContainsFunc(problems, offsetAhead.mayHaveFailedOver) {
