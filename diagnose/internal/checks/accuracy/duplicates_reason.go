@@ -27,6 +27,7 @@ const (
 	raisedLagMax
 	unsyncedLastRecords // KAFKA-15906
 	syncsLostInRestart  // KAFKA-15905
+	syncsMayBeLost      // the same, if the release has it
 	onlyNewestSync      // KAFKA-14666
 	sparseSyncs         // the store keeps fewer for older records, and a burst leaves few
 )
@@ -53,7 +54,26 @@ func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts, 
 	case lagMax > flow.DefaultOffsetLagMax && parts.Rounding <= lagMax:
 		return raisedLagMax
 	}
-	return cmp.Or(bugThatDropsSyncs(row), sparseSyncs)
+	return cmp.Or(bugThatDropsSyncs(row), reasonForUnusedSync(row), sparseSyncs)
+}
+
+// reasonForUnusedSync rules out rounding if the next offset on the target lies further below an offset sync that the group has
+// passed than the gaps in a task's store explain.
+func reasonForUnusedSync(row flow.GroupPartition) duplicatesReason {
+	f, commit := row.Flow, row.SourceOffset().OrZero()
+	near, exists := nearestSyncBelow(row, commit)
+	unused := near.Downstream - max(row.TargetOffset().OrZero(), row.PendingCommit(commit))
+	widestGap := offsetbounds.MaxSyncSpacing * (row.SyncSummary().OrZero().Newest.Upstream - near.Upstream)
+	if !exists || unused <= max(widestGap, f.Model.MaxDuplicates()) || !row.Checkpoint().Known() {
+		return unknownReason
+	}
+	// The records in MirrorMaker 2's topics may show a newer release than the one that has run since the restart.
+	releases := f.PossibleReleases()
+	mayHaveBug := releases.Version.IsZero() || releases.TranslationGenerations&mm2.LosesSyncsAtRestart != 0
+	if start, isKnown := f.LastCheckpointTaskStartTime(); mayHaveBug && (!isKnown || start > row.CheckpointTime()) {
+		return syncsMayBeLost
+	}
+	return lateCheckpoint
 }
 
 // lacksSyncForLastRecords holds for a release that is known to have KAFKA-15906, if offset syncs come for other partitions.
@@ -86,7 +106,7 @@ func (r duplicatesReason) bugs() []string {
 	switch r {
 	case unsyncedLastRecords:
 		return []string{"KAFKA-15906"}
-	case syncsLostInRestart:
+	case syncsLostInRestart, syncsMayBeLost:
 		return []string{"KAFKA-15905"}
 	case onlyNewestSync:
 		return []string{"KAFKA-14666"}
@@ -118,6 +138,9 @@ func (p manyDuplicates) describeReason() string {
 			"the last records of an idle partition get no offset sync (KAFKA-15906)", finding.FormatCount(row.SourceOffset().OrZero()-newest.Upstream))
 	case syncsLostInRestart:
 		return "Up to version 3.7.0, a checkpoint task that starts discards all but the newest offset sync (KAFKA-15905)"
+	case syncsMayBeLost:
+		return "MirrorMaker 2 does not use a nearer offset sync that the group has passed. If it is older than 3.7.1 (--mm2-version), " +
+			"a restart has discarded that sync (KAFKA-15905)"
 	case onlyNewestSync:
 		return "Up to version 3.4.0, only an offset past the newest offset sync is translated (KAFKA-14666)"
 	case sparseSyncs:
