@@ -19,16 +19,16 @@ func restartedWithSyncOn(t *testing.T) *snapshot.Snapshot {
 }
 
 func TestCheckpointFromBeforeARestartIsNoACLProblem(t *testing.T) {
-	for version, want := range map[string]string{"": "MM2D-206", "3.6.2": "MM2D-206", "3.9.1": "MM2D-304"} {
+	for version, want := range map[string]string{"": "MM2D-304", "3.6.2": "MM2D-206", "3.9.1": "MM2D-304"} {
 		s := restartedWithSyncOn(t)
 		s.MM2Version = version
 		r := wantVerdict(t, version, s, finding.VerdictBroken)
 		fd := r.Findings[0]
 		namesBug, namesACL := slices.Contains(fd.Bugs, "KAFKA-15905"), strings.Contains(fd.Fixes[0].Text, "Read ACL")
-		if alarmsOf(r) != want || namesBug != (want == "MM2D-206") || namesACL == namesBug {
+		if alarmsOf(r) != want || namesBug != (version != "3.9.1") || namesACL == namesBug {
 			t.Errorf("version %q: [%s], %q, %s", version, alarmsOf(r), fd.Bugs, fd.Fixes[0].Text)
 		}
-		if isConditional := strings.HasPrefix(fd.Cause, "if MirrorMaker 2 is older than 3.7.1"); isConditional != (version == "") {
+		if namesBoth := strings.Contains(fd.Cause, "Either the commit is rejected"); namesBoth != (version == "") {
 			t.Errorf("version %q: %s", version, fd.Cause)
 		}
 	}

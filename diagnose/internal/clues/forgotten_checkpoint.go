@@ -20,12 +20,13 @@ func ForgottenCheckpoint(row flow.GroupPartition) (loaded snapshot.Sync, isForgo
 	return affected.OldestSync, affected.Known && affected.Untranslatable
 }
 
-// MayBeForgottenByUnseenRestart is like ForgottenCheckpoint for a task whose start time is unknown, as on Kafka Connect.
-func MayBeForgottenByUnseenRestart(row flow.GroupPartition) bool {
+// MayBeLostInRestart is like ForgottenCheckpoint, but allows for a task whose start time is unknown, as on Kafka Connect.
+func MayBeLostInRestart(row flow.GroupPartition) bool {
 	f := row.Flow
+	_, isForgotten := ForgottenCheckpoint(row)
 	_, isStartKnown := f.LastCheckpointTaskStartTime()
 	isOld := f.Model.SnapshotStartMs-row.CheckpointTime() > f.CheckpointDeadlineMs()
-	return !isStartKnown && isOld && mayBeForgotten(row)
+	return isForgotten || !isStartKnown && isOld && mayBeForgotten(row)
 }
 
 func mayBeForgotten(row flow.GroupPartition) bool {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -45,7 +44,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	}
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
 	if !translation.Known {
-		return cmp.Or(findProbablyFrozenOffset(row), findProbablyForgottenCheckpoint(row), findGroupBehindTask(row))
+		return cmp.Or(findProbablyFrozenOffset(row), findGroupBehindTask(row))
 	}
 	if !translation.Untranslatable {
 		return nil
@@ -101,23 +100,6 @@ func findProbablyFrozenOffset(row flow.GroupPartition) check.Problem {
 	return untranslatableOffset{row: row, sourceOffset: row.SourceOffset().OrZero(), oldestSync: loaded, hasSafeOffset: true, dependsOnRelease: true}
 }
 
-// findProbablyForgottenCheckpoint waits until the commit is overdue, since a later release would make it after all.
-func findProbablyForgottenCheckpoint(row flow.GroupPartition) check.Problem {
-	loaded, isForgotten := clues.ForgottenCheckpoint(row)
-	isKnownToBeDue := row.Flow.IsGroupOffsetSyncOn() == tristate.Yes && offsetbounds.IsCommitOverdue(row, row.Checkpoint().OrZero())
-	if !isForgotten || !isKnownToBeDue {
-		return nil
-	}
-	return untranslatableOffset{
-		row:              row,
-		sourceOffset:     row.SourceOffset().OrZero(),
-		oldestSync:       loaded,
-		hasSafeOffset:    row.TargetOffset().ValueOr(-1) >= 0,
-		dependsOnRelease: true,
-		mayBeRejected:    true,
-	}
-}
-
 // isOutdatedInPaste reports whether a checkpoint in pasted output of Kafka's tools is outdated. Such output has no
 // timestamps, so a checkpoint counts as outdated if it is more than --max-duplicates behind the source offset.
 func isOutdatedInPaste(model *flow.Model, behind int64) bool {
@@ -147,8 +129,6 @@ type untranslatableOffset struct {
 	isFarBehind   bool // its checkpoint in pasted output is outdated
 	// dependsOnRelease is set if only the releases with KAFKA-15905 lack an older offset sync.
 	dependsOnRelease bool
-	// mayBeRejected adds that its checkpoint is uncommitted, which on the other releases means that the commit is rejected.
-	mayBeRejected bool
 }
 
 func (p untranslatableOffset) Finding() *finding.Finding {
@@ -194,10 +174,6 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		fd.Bugs = []string{"KAFKA-14666"}
 	case p.dependsOnRelease:
 		fd.Cause = "if MirrorMaker 2 is older than 3.7.1 (--mm2-version), its restart has dropped the older offset syncs, and " + fd.Cause
-		if p.mayBeRejected {
-			fd.Title = "A checkpoint is not committed: a restart has lost it, or the commit is rejected"
-			fd.Cause += ". Otherwise the commit is rejected, as for a missing ACL (" + codes.TargetBehindCheckpoint.String() + ")"
-		}
 		if fd.Bugs = []string{bug}; p.hasSafeOffset {
 			fd.Notice = "the offset on " + f.Target + " is probably frozen since MirrorMaker 2 restarted (" + bug + ")"
 		}
@@ -222,9 +198,5 @@ func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
 		"MirrorMaker 2 translates the offset once the group has consumed past the oldest offset sync on %s. A "+
 		"restart does not "+
 		"restore lost offset syncs.", m.Flow.Source)
-	if p.mayBeRejected {
-		text = "If " + repair.DeploymentPhrasesFor(m.Flow).LogLocation + " has `Unable to sync offsets for consumer group`, fix " +
-			"that error. Otherwise set the group's offsets with mm2doctor translate; a restart does not restore lost offset syncs."
-	}
 	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
 }

@@ -2,7 +2,6 @@ package commit
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
@@ -82,6 +81,10 @@ func (p overdueCommit) Finding() *finding.Finding {
 		Consequence: "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
 			"no offset.",
 	}
+	if clues.MayBeLostInRestart(row) {
+		fd.Cause += ". Either the commit is rejected, as for a missing ACL, or a restart has lost the checkpoint, as before 3.7.1 (KAFKA-15905)"
+		fd.Bugs = []string{"KAFKA-15905"}
+	}
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(p.checkpoint))
 	addTargetOffset(fd, row)
 	fd.AddEvidence(mm2.KeySyncGroupOffsetsInterval, syncIntervalSeconds(f))
@@ -94,7 +97,7 @@ func (overdueCommit) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.StartMM2Fix(m.Flow)
 	}
 	words := repair.DeploymentPhrasesFor(m.Flow)
-	if rows := m.GroupPartitions(); len(rows) > 0 && !slices.ContainsFunc(rows, needsOtherCauseThanRestart) {
+	if rows := m.GroupPartitions(); len(rows) > 0 && len(check.RowsWhere(rows, clues.MayBeLostInRestart)) == len(rows) {
 		text := "Before 3.7.1, a restarted task never commits the earlier checkpoints of a lagging or idle group (KAFKA-15905), and " +
 			"another restart does not help. Set the offsets with mm2doctor translate. If " + words.LogLocation +
 			" has `Unable to sync offsets for consumer group`, the cause is that error instead."
@@ -105,10 +108,4 @@ func (overdueCommit) Fixes(m check.MergedFinding) []repair.Fix {
 		"then restart %s.", words.LogLocation, words.WhatToRestartShort)
 	restart := repair.RestartStep{flow.CheckpointConnectorClass}
 	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.NextCommitWaitMs(m.Flow), restart)
-}
-
-// needsOtherCauseThanRestart reports whether a restart of the checkpoint task cannot explain the missing commit.
-func needsOtherCauseThanRestart(row flow.GroupPartition) bool {
-	_, isForgotten := clues.ForgottenCheckpoint(row)
-	return !isForgotten && !clues.MayBeForgottenByUnseenRestart(row)
 }
