@@ -173,13 +173,14 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		r, rechecks = engine.Run(snap, opts)
 	}
 	isConfirmed := o.ObserveInterval > 0 && !needsAllGroups(rechecks) // by the two snapshots of --observe
+	readsAllGroups := false
 	for round := 1; round < maxConfirmSnapshots && len(rechecks) > 0 && s.IsLive() && !isConfirmed; round++ {
 		s.Progress(fmt.Sprintf("taking a second snapshot to confirm the result, in %s", o.confirmDelay(rechecks)))
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
 			return nil, err
 		}
 		selected := s.Request.GroupFilter
-		if needsAllGroups(rechecks) {
+		if readsAllGroups = readsAllGroups || needsAllGroups(rechecks); readsAllGroups { // an error that they show needs them again
 			s.Request.GroupFilter = nil // the snapshot's scope still selects what is reported
 		}
 		snap, err = take(first) // a deadline that has passed since the first must stay passed

@@ -23,6 +23,9 @@ type engine struct {
 	skippedAt        map[finding.Code]map[subjectKey]*snapshot.UnknownReason // why each of startupChecks was skipped; set by aggregateSkips
 	notChecked       []finding.NotChecked
 	notCheckedAt     map[[3]string]int // index into notChecked, by check, flow and reason
+
+	stops         map[string]flowStop // by flow; set by buildRows
+	withAllGroups func() *engine      // the same diagnosis without --group
 }
 
 // run runs all checks on one flow, topic, group or partition before moving to the next, so that cached data is reused. The findings are

@@ -1,10 +1,11 @@
 package engine
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
-
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -13,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -134,16 +136,39 @@ func guessesForMissingCheckpoint(row flow.GroupPartition) []guess {
 
 func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 	f := row.Flow
-	isOverdue := offsetbounds.IsCommitOverdue(row, row.Checkpoint().OrZero())
-	mayWork := !isOverdue && f.HasSyncedAnyGroup()
-	mayBeOff := f.IsGroupOffsetSyncOn() == tristate.Unknown
+	mayWork := !offsetbounds.IsCommitLate(row) && f.HasSyncedAnyGroup()
+	mayHaveStopped := outcome.IsJobIdle(f, finding.HoldupCommits)
+	mayBeOff := mayHaveStopped && f.IsGroupOffsetSyncOn() == tristate.Unknown
+	isPassedOver := !mayWork && !mayHaveStopped
 	harmful := bugs.HarmfulGroups(f, codes.TargetBehindCheckpoint)
 	return []guess{
 		{len(harmful) > 0, "the negative offset of group " + flow.JoinTruncated(harmful, 3) + " stops the commits"},
 		{mayWork, "nothing is wrong, and the next group offset sync commits the checkpoint"},
 		{mayBeOff && !mayWork, mm2.KeySyncGroupOffsetsEnabled + " is false, which is the default"},
+		{!mayWork && clues.MayBeLostInRestart(row), "a restart has lost the checkpoint of this lagging group, as before 3.7.1 (KAFKA-15905)"},
 		{row.HasRunOnTarget(), "the group had members on " + f.Target + " until a moment ago"},
-		{!mayWork, f.Target + " rejects the commit, or the checkpoint task has stopped"},
-		{mayWork, "group offset sync has stopped since its last commit"},
+		{!mayWork && mayHaveStopped, f.Target + " rejects the commit, or the checkpoint task has stopped"},
+		{isPassedOver && mayDenyByACL(f.Dst), "an ACL on " + f.Target + " denies MirrorMaker 2 Read on group " + row.Group + " or on " + row.TargetTopicName},
+		{isPassedOver, f.Target + " rejects the commit for a reason that MirrorMaker 2 logs"},
+		{mayWork && mayHaveStopped, "group offset sync has stopped since its last commit"},
 	}
+}
+
+// questionOnPassedOverCommit is for a late commit while group offset sync is seen to work. Waiting would not show the cause.
+func questionOnPassedOverCommit(row flow.GroupPartition) *finding.OpenQuestion {
+	f, q := row.Flow, questionOn(row, guessesForUncommittedCheckpoint(row))
+	if _, mayBeForgotten := clues.ForgottenCheckpoint(row); mayDenyByACL(f.Dst) && !mayBeForgotten {
+		q.Advice = "List the ACLs on " + f.Target + ". MirrorMaker 2 needs Read on the group and on its topics:"
+		q.Command = fmt.Sprintf("kafka-acls.sh --bootstrap-server %s --list --resource-pattern-type match --group %s --topic %s",
+			repair.BootstrapArgs(f.Dst), finding.ShellQuote(row.Group), finding.ShellQuote(row.TargetTopicName))
+		return q
+	}
+	q.Advice = "Add " + repair.DeploymentPhrasesFor(f).LogLocation + ", which has its version and any rejected commit:"
+	q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(f), repair.SelectionFlags(f.Model.Snap.Scope), "mm2.log")
+	return q
+}
+
+func mayDenyByACL(c *flow.Cluster) bool {
+	_, unknown := c.Authorizer()
+	return unknown == nil || unknown.Code != snapshot.ReasonNoAuthorizer
 }

@@ -145,6 +145,24 @@ func otherGroupRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 	return nil
 }
 
+// stopRechecks requests the groups that --group leaves out, unless the selected ones show MirrorMaker 2 at work. A group with
+// nothing outstanding looks the same whether or not the flow has stopped. A command that keeps polling does not pay for that.
+func (e *engine) stopRechecks(r *finding.Report) []flow.RecheckRequest {
+	if e.model.LagHistory != nil || r.MaxSeverity() == finding.Error {
+		return nil
+	}
+	for _, f := range e.model.Flows {
+		stop := e.stops[f.Name()]
+		isOfOtherGroup := func(c snapshot.Checkpoint) bool {
+			return !f.IsGroupSelected(c.Group) && !flow.LookupGroup(f.Src, c.Group).Absent()
+		}
+		if stop.known == nil && len(stop.atHome) > 0 && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, isOfOtherGroup) {
+			return []flow.RecheckRequest{{Groups: []string{"*"}, NeedsAllGroups: true}}
+		}
+	}
+	return nil
+}
+
 // syncFixRechecks requests the groups that --group leaves out, if their checkpoints decide whether group offset sync may be enabled.
 func syncFixRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
 	for _, f := range model.Flows {

@@ -76,11 +76,11 @@ func buildReport(model *flow.Model, e *engine, topics []flow.NamePattern, o Opti
 	}
 	r.Chains = e.chains(slices.Concat(all, stale), returned, r.Findings)
 	question := mostOpenQuestion(model, all)
-	stop, questionOfStop := suspectedStop(model, all)
 	sortRows(r.Partitions) // after this, the assessed partitions point to the wrong results
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
 	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
 	r.Groups, r.TargetViews = outcome.OfGroups(model, r.Partitions), outcome.TargetViews(model)
+	e.coverGroupsByStops(r.Groups)
 	addFixedReleases(model, r.Findings)
 	r.PastedInputs, r.NextCommand = describePastedInputs(model), nextCommand(model)
 	if len(r.Partitions) == 0 && len(r.Findings) > 0 && r.Findings[0].Log != "" && r.Findings[0].Severity == finding.Error {
@@ -104,7 +104,7 @@ func buildReport(model *flow.Model, e *engine, topics []flow.NamePattern, o Opti
 	if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 {
 		r.OpenQuestion = question
 	}
-	addSuspectedStop(r, stop, questionOfStop)
+	e.addSuspectedStop(r)
 	withholdHealthWithoutOffsets(model, r)
 	markIdleFlows(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)

@@ -63,6 +63,7 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 			e.recordUnknownRow(f, row.partition, a)
 		}
 	}
+	e.stops[f.Name()] = e.findStop(f, rows)
 	return rows
 }
 
@@ -148,9 +149,6 @@ func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, ow
 		if x.finding.Kind == check.KindHarmless || isOfOtherPath(x.finding, row) {
 			continue
 		}
-		if x.finding.Code == codes.OffsetSyncRewound && a.Status == outcome.StatusPending && !a.IsLate && syncs.HasPassedSyncRewind(row) {
-			continue // under traffic, every group is pending
-		}
 		isOfOtherStage := x.finding.Stage == finding.StageNone || x.finding.Stage > max(a.Stage, finding.StageCheckpoints)
 		if isOfOtherStage || a.Status == outcome.StatusPending && x.finding.Severity < finding.Warning {
 			continue
@@ -167,9 +165,11 @@ func isOnlyFigure(f *finding.Finding) bool {
 	return f.Code == codes.TooManyDuplicates && f.Severity == finding.Info
 }
 
-// isOfOtherPath reports whether a finding on the flow concerns only how other records than the partition's travel.
+// isOfOtherPath reports whether a finding on the flow or a topic concerns only other records than those that the group has yet to get.
 func isOfOtherPath(f *finding.Finding, row flow.GroupPartition) bool {
 	switch f.Code {
+	case codes.OffsetSyncRewound:
+		return syncs.HasPassedSyncRewind(row)
 	case codes.SourceConnectorNotWorking:
 		return activity.StatusOf(row.Flow).IsReplicationDown() && !activity.StatusOf(row.SourceConnector()).IsReplicationDown()
 	case codes.RecordsArriveTwice:

@@ -5,6 +5,7 @@ package engine
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/accuracy"
@@ -25,9 +26,48 @@ import (
 
 // Run diagnoses a snapshot. It also returns what should be read again in a further snapshot, for example to confirm an error.
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
+	e, leftovers := runChecks(s, o)
+	if o.FindingsOnly {
+		return &finding.Report{Findings: e.findings(nil)}, nil
+	}
+	model := e.model
+	_, topics, _ := selection.Patterns(model)
+	e.aggregateSkips()
+	r := buildReport(model, e, topics, o)
+	askAboutSilentWorker(model, r)
+	addLauncher(r, o.Launcher)
+	for i, f := range model.Flows {
+		setAvailability(&r.Flows[i], f)
+		// The lag of a retired flow never shrinks, and would keep alerts firing.
+		if o.MeasureLag && !residence.DepartureOf(f).IsAccountedFor() {
+			r.Lag = append(r.Lag, activity.MeasureLag(f, topics)...)
+		}
+	}
+	rechecks := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
+		progressRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r))
+	if o.WaitsForCheckpoints {
+		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r), e.stopRechecks(r), syncFixRechecks(model, r))
+	}
+	// Waiting for members to expire would not answer which cluster is production, and would delay the report of a crash.
+	isInQuestion := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return residence.DepartureOf(f).IsStopInQuestion() })
+	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && e.isWhole && !isPolling && !isInQuestion {
+		rechecks = append(rechecks, flow.RecheckRequest{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs})
+	}
+	return r, rechecks
+}
+
+// runChecks finds the problems and links them to their causes. It also returns the notes on members that it has disregarded.
+func runChecks(s *snapshot.Snapshot, o Options) (*engine, []finding.NotChecked) {
 	model, leftovers := modelWithoutLeftoverMembers(s, o)
 	groups, topics, invalid := selection.Patterns(model)
-	e := &engine{model: model, isWhole: model.IsWholeDiagnosis}
+	e := &engine{model: model, isWhole: model.IsWholeDiagnosis, stops: map[string]flowStop{}}
+	e.withAllGroups = sync.OnceValue(func() *engine {
+		unselected := *s
+		unselected.Scope.Groups, unselected.Scope.Topics = nil, nil
+		all, _ := runChecks(&unselected, o)
+		all.aggregateSkips()
+		return all
+	})
 	if e.isWhole {
 		applyPurposes(model, o.Expect)
 	}
@@ -46,31 +86,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	e.mergeLintFindings()
 	e.addLikelyCauses(topics)
 	e.applyUserOverrides(o)
-	if o.FindingsOnly {
-		return &finding.Report{Findings: e.findings(nil)}, nil
-	}
-	e.aggregateSkips()
-	r := buildReport(model, e, topics, o)
-	askAboutSilentWorker(model, r)
-	addLauncher(r, o.Launcher)
-	for i, f := range model.Flows {
-		setAvailability(&r.Flows[i], f)
-		// The lag of a retired flow never shrinks, and would keep alerts firing.
-		if o.MeasureLag && !residence.DepartureOf(f).IsAccountedFor() {
-			r.Lag = append(r.Lag, activity.MeasureLag(f, topics)...)
-		}
-	}
-	rechecks := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
-		progressRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r))
-	if o.WaitsForCheckpoints {
-		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r), syncFixRechecks(model, r))
-	}
-	// Waiting for members to expire would not answer which cluster is production, and would delay the report of a crash.
-	isInQuestion := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return residence.DepartureOf(f).IsStopInQuestion() })
-	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && e.isWhole && !isPolling && !isInQuestion {
-		rechecks = append(rechecks, flow.RecheckRequest{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs})
-	}
-	return r, rechecks
+	return e, leftovers
 }
 
 // newModel returns the model of a snapshot, with the groups selected that the run is about.

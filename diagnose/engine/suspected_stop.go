@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var stopTexts = map[finding.Holdup]string{
@@ -18,45 +20,69 @@ var stopTexts = map[finding.Holdup]string{
 	finding.HoldupReplication: "replication may have stopped",
 	finding.HoldupOffsetSyncs: "offset syncs may have stopped",
 	finding.HoldupCheckpoints: "checkpoints may have stopped",
-	finding.HoldupCommits:     "group offset sync may be off, or have stopped",
+	finding.HoldupCommits:     "group offset sync may have stopped",
 }
 
-// suspectedStop returns the earliest of MirrorMaker 2's jobs for which groups wait in vain, and the command that decides.
-// Many groups that stop at once have one cause, which matters more than the duplicates that follow from it.
-func suspectedStop(model *flow.Model, flows [][]assessedPartition) (*finding.SuspectedStop, *finding.OpenQuestion) {
+// A suspicion is a job of MirrorMaker 2 that appears to have stopped, and the command that decides.
+type suspicion struct {
+	finding.SuspectedStop
+	question *finding.OpenQuestion
+}
+
+// suspectStop returns the earliest of the flow's jobs for which groups wait in vain, or nil. Many groups that stop at once
+// have one cause, which matters more than the duplicates that follow from it.
+func suspectStop(f *flow.Flow, rows []assessedPartition) *suspicion {
+	if residence.DepartureOf(f).HasEndedOffsetSync {
+		return nil
+	}
 	var first *assessedPartition
-	for i, rows := range flows {
-		if f := model.Flows[i]; residence.IsBeingLeft(f) || residence.DepartureOf(f).HasEndedOffsetSync { // such a flow is meant to be stopped
-			continue
-		}
-		for n := range rows {
-			if row := &rows[n]; row.stopOrder() >= 0 && (first == nil || row.stopOrder() < first.stopOrder()) {
+	coversFlow := false
+	for n := range rows {
+		if row := &rows[n]; row.stopOrder() >= 0 {
+			coversFlow = coversFlow || outcome.IsJobIdle(f, row.result.Holdup)
+			if first == nil || row.stopOrder() < first.stopOrder() {
 				first = row
 			}
 		}
 	}
 	if first == nil {
-		return nil, nil
+		return nil
 	}
 	row, holdup := first.partition, first.result.Holdup
-	stop := &finding.SuspectedStop{
-		Flow: row.Flow.Name(), Holdup: holdup, Text: stopTexts[holdup], Subject: row.FindingSubject(), Why: evidenceOfStop(row, holdup),
+	stop := finding.SuspectedStop{
+		Flow: f.Name(), Holdup: holdup, Text: stopTexts[holdup], Subject: row.FindingSubject(), Why: evidenceOfStop(row, holdup), CoversFlow: coversFlow,
 	}
-	return stop, questionOn(row, guessesForStop(row, holdup))
+	switch {
+	case holdup == finding.HoldupCommits && !coversFlow:
+		stop.Text = "the checkpoints of group " + row.Group + " are not committed on " + f.Target
+		stop.Why += ", while MirrorMaker 2 commits other offsets there"
+		return &suspicion{stop, questionOnPassedOverCommit(row)}
+	case holdup == finding.HoldupCommits && f.IsGroupOffsetSyncOn() != tristate.Yes:
+		stop.Text = "group offset sync may be off, or have stopped"
+	}
+	return &suspicion{stop, questionOn(row, guessesForStop(row, holdup))}
 }
 
-// addSuspectedStop does nothing if stop is nil. Without a finding, the outcome of a single group says more than the stop.
-func addSuspectedStop(r *finding.Report, stop *finding.SuspectedStop, question *finding.OpenQuestion) {
-	if r.SuspectedStop = stop; stop == nil {
+// addSuspectedStop reports the earliest suspected stop of any flow.
+func (e *engine) addSuspectedStop(r *finding.Report) {
+	var first *suspicion
+	for _, f := range e.model.Flows {
+		x := e.stops[f.Name()].suspected
+		if x != nil && (first == nil || slices.Index(finding.Stops, x.Holdup) < slices.Index(finding.Stops, first.Holdup)) {
+			first = x
+		}
+	}
+	if first == nil {
 		return
 	}
-	s := &r.Summary
-	isAboutOneGroup := len(r.Groups) == 1 && s.Errors+s.Warnings == 0
-	isExplainedByLog := len(r.Findings) > 0 && r.Findings[0].Code == codes.TroubleInLog && r.Findings[0].Severity > finding.Info
-	if isAboutOneGroup || isExplainedByLog {
+	s, stop := &r.Summary, &first.SuspectedStop
+	if r.SuspectedStop = stop; s.Verdict == finding.VerdictHealthy { // the selected groups have nothing outstanding
+		s.Verdict = finding.VerdictUnknown
+	}
+	if isExplainedByLog := len(r.Findings) > 0 && r.Findings[0].Code == codes.TroubleInLog && r.Findings[0].Severity > finding.Info; isExplainedByLog {
 		return
 	}
-	r.OpenQuestion = question
+	r.OpenQuestion = first.question
 	if stop.Leads = !slices.ContainsFunc(r.Findings, outranksSuspectedStop); stop.Leads {
 		s.Text = stop.Text + "; " + s.Text
 	}
@@ -82,8 +108,7 @@ func evidenceOfStop(row flow.GroupPartition, holdup finding.Holdup) string {
 	case finding.HoldupReplication:
 		return fmt.Sprintf("%s-%d has a replication lag of %s, and shows no progress", row.Topic, row.Part, activity.FormatBacklog(activity.Progress(row)))
 	case finding.HoldupOffsetSyncs:
-		return fmt.Sprintf("the newest offset sync of %s-%d is %s old, although records were replicated since",
-			row.Topic, row.Part, ago(row.SyncSummary().OrZero().Newest.Time))
+		return outcome.DescribeLateOffsetSync(row)
 	case finding.HoldupCheckpoints:
 		return fmt.Sprintf("the newest checkpoint is %s old, although %s has consumed further", ago(f.LastCheckpointTime()), row.Group)
 	}

@@ -30,8 +30,7 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 	case isUncommitted:
 		return assessUncommittedCheckpoint(row, checkpoint)
 	case offsetbounds.IsOffsetSyncLate(row):
-		a := pendingAt(finding.StageOffsetSyncs, fmt.Sprintf("the newest offset sync of %s-%d is %s old, although records were replicated since",
-			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-row.SyncSummary().OrZero().Newest.Time)))
+		a := pendingAt(finding.StageOffsetSyncs, DescribeLateOffsetSync(row))
 		a.IsLate = true
 		return a
 	case offsetbounds.IsCheckpointLate(row) && !mayAwaitNextRound(row):
@@ -45,6 +44,13 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		return pendingAt(finding.StageCheckpoints, note)
 	}
 	return okAt(finding.StageNone, "")
+}
+
+// DescribeLateOffsetSync takes a partition for which offsetbounds.IsOffsetSyncLate holds.
+func DescribeLateOffsetSync(row flow.GroupPartition) string {
+	model := row.Flow.Model
+	return fmt.Sprintf("the newest offset sync of %s-%d is %s old, although records were replicated since",
+		row.Topic, row.Part, finding.FormatAge(model.SnapshotEndMs-model.WriteTime(row.SyncSummary().OrZero().Newest.Time)))
 }
 
 // assessUnknownCommitData returns an assessment and true if data that is needed to judge the group's offset on the

@@ -120,8 +120,14 @@ func AgeOfBasisMs(row flow.GroupPartition) int64 {
 	return model.SnapshotStartMs - writtenAt
 }
 
+var duplicatePartsCache flow.Cache[finding.DuplicateParts]
+
 // SplitDuplicates sorts the parts of the chain's difference by what would shrink them.
-func SplitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
+func SplitDuplicates(row flow.GroupPartition) finding.DuplicateParts {
+	return duplicatePartsCache.PerGroupPartition(row, splitDuplicates)
+}
+
+func splitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
 	f := row.Flow
 	isCommitted := f.IsGroupOffsetSyncOn() != tristate.No && !row.ActiveOnTarget()
 	isCheckpointOld := !f.Model.IsFromPaste() && f.Model.SnapshotStartMs-row.CheckpointTime() > f.CheckpointDeadlineMs()

@@ -1,11 +1,15 @@
 package outcome
 
 import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Holdup returns what the partition waits for, or "" if nothing is late. It names a stop only where the outcome or the
@@ -52,10 +56,49 @@ func (d Decision) suspectedStop() finding.Holdup {
 		return finding.HoldupOffsetSyncs
 	case offsetbounds.IsCheckpointLate(row) && !offsetbounds.HasRecentRound(f):
 		return finding.HoldupCheckpoints
-	case isCommitLate(row):
+	case flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row}) && offsetbounds.IsCommitLate(row):
 		return finding.HoldupCommits
 	}
 	return ""
+}
+
+// IsJobIdle reports whether nothing in the whole flow shows the job at work that one of finding.Stops names. The job may have
+// nothing to do, so it takes a partition that waits for it to make that a stop.
+func IsJobIdle(f *flow.Flow, stop finding.Holdup) bool {
+	switch stop {
+	case finding.HoldupReplication:
+		return !activity.ObservedConnector(f).IsReplicating
+	case finding.HoldupOffsetSyncs:
+		return f.Model.SnapshotStartMs-f.LastSyncTime() > f.OffsetFlushDeadlineMs()
+	case finding.HoldupCheckpoints:
+		return !offsetbounds.HasRecentRound(f)
+	case finding.HoldupCommits:
+		return !justCommittedCache.PerFlow(f, hasJustCommitted)
+	}
+	return isMM2Silent(f)
+}
+
+// HasIdleJob is false if the flow is seen at work in every step, which rules out a stop whichever groups were not looked at.
+func HasIdleJob(f *flow.Flow) bool {
+	return slices.ContainsFunc(finding.Stops, func(stop finding.Holdup) bool { return IsJobIdle(f, stop) })
+}
+
+var justCommittedCache flow.Cache[bool]
+
+// hasJustCommitted reports whether the latest group offset sync has committed an offset of any group, selected or not.
+func hasJustCommitted(f *flow.Flow) bool {
+	since := f.Model.SnapshotStartMs - f.GroupSyncDeadlineMs()/2 - flow.DeadlineMarginMs
+	return f.IsGroupOffsetSyncOn() != tristate.No && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, func(c snapshot.Checkpoint) bool {
+		commit, exists := f.Dst.CommittedOffset(c.Group, c.Topic, c.Partition).Value()
+		at := commit.Time
+		if at == 0 && commit.Offset == c.Downstream && c.Downstream > 0 && f.CheckpointSummary.OrZero().UnchangedLast < since {
+			at = f.Model.WriteTime(c.Time) // a commit follows its checkpoint, unless checkpoints are repeated
+		}
+		if !exists || at < since || f.Dst.GroupHasMembers(c.Group) {
+			return false
+		}
+		return committer.AuthorOf(flow.CommitEvidence(f.Dst.Group(c.Group), commit, f)).MayBe(committer.MirrorMaker)
+	})
 }
 
 func isMM2Silent(f *flow.Flow) bool {
@@ -69,22 +112,4 @@ func (d Decision) LacksNewRecords() bool {
 		return false
 	}
 	return d.Outcome == finding.OutcomeRecordsMissing && !d.Resume.LacksState || areRecordsHeldUp(d.row)
-}
-
-// areRecordsHeldUp reports whether records wait longer than they do under ordinary traffic.
-func areRecordsHeldUp(row flow.GroupPartition) bool {
-	p := activity.Progress(row)
-	if p.Records == 0 || p.HasAdvanced || !row.TargetPartition().Known() {
-		return false
-	}
-	return p.State == lag.Stalled || p.AgeMs.OrZero() > activity.ReplicationDeadlines(row.Flow).StandstillMs
-}
-
-func isCommitLate(row flow.GroupPartition) bool {
-	f := row.Flow
-	if !flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row}) || f.CheckpointTaskJustStarted() {
-		return false
-	}
-	since := f.Model.WriteTime(offsetbounds.CheckpointUncommittedSince(row.Checkpoint().OrZero()))
-	return f.Model.SnapshotStartMs-since > f.GroupSyncDeadlineMs()
 }

@@ -173,3 +173,10 @@ func HasReplicationLag(row flow.GroupPartition) bool {
 func IsReplicationStalled(row flow.GroupPartition) bool {
 	return Predict(row).Unreplicated != nil && activity.Progress(row).State == lag.Stalled
 }
+
+// areRecordsHeldUp is the doubt before IsReplicationStalled is certain: records wait longer than under ordinary traffic.
+func areRecordsHeldUp(row flow.GroupPartition) bool {
+	p := activity.Progress(row)
+	isOld := p.AgeMs.OrZero() > activity.ReplicationDeadlines(row.Flow).StandstillMs
+	return p.Records > 0 && !p.HasAdvanced && row.TargetPartition().Known() && (p.State == lag.Stalled || isOld)
+}

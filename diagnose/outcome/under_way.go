@@ -61,7 +61,7 @@ func groupsThatStoppedTogether(f *flow.Flow) map[string]bool {
 	writtenAt := map[string]int64{}
 	hasOneTask := checkpointTasks(f) == 1
 	for _, row := range f.GroupPartitions {
-		if row.Part >= 0 && offsetbounds.IsCheckpointLate(row) && (!hasOneTask || keepsUp(row)) {
+		if row.Part >= 0 && offsetbounds.IsCheckpointLate(row) && (!hasOneTask || hasLittleLag(row)) {
 			writtenAt[row.Group] = max(writtenAt[row.Group], row.CheckpointTime())
 		}
 	}
@@ -75,8 +75,8 @@ func groupsThatStoppedTogether(f *flow.Flow) map[string]bool {
 	return together
 }
 
-// keepsUp reports whether a running group's lag is small beside what it has consumed since its checkpoint.
-func keepsUp(row flow.GroupPartition) bool {
+// hasLittleLag reports whether a running group's lag is small beside what it has consumed since its checkpoint.
+func hasLittleLag(row flow.GroupPartition) bool {
 	commit := row.SourceOffset().OrZero()
 	consumed, lag := commit-row.Checkpoint().OrZero().Upstream, row.SourcePartition().OrZero().End.OrZero()-commit
 	return row.IsRunningOnSource() && lag < consumed/4

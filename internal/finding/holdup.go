@@ -30,4 +30,7 @@ type SuspectedStop struct {
 	// Subject is a partition that shows the stop, and Why says how.
 	Subject Subject `json:"subject"`
 	Why     string  `json:"why"`
+	// CoversFlow is set if the job is seen at work nowhere, so that every group on the source has this Holdup. Otherwise only
+	// some partitions or groups wait for it.
+	CoversFlow bool `json:"coversFlow,omitempty"`
 }

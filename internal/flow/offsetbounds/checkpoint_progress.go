@@ -33,7 +33,7 @@ func IsGroupOffsetSyncProgressing(row flow.GroupPartition) bool {
 		awaitsDiscovery := !row.IsAssignedToCheckpointTask().ValueOr(true) || !row.TargetPartition().Known()
 		return awaitsDiscovery || f.Model.SnapshotStartMs-f.LastCheckpointTime() <= f.CheckpointDeadlineMs()
 	case row.TargetOffset().ValueOr(-1) < c.Downstream:
-		return f.Model.SnapshotStartMs-f.Model.WriteTime(CheckpointUncommittedSince(c)) <= f.GroupSyncDeadlineMs()
+		return !IsCommitLate(row)
 	}
 	return f.Model.SnapshotStartMs-row.CheckpointTime() <= f.CheckpointDeadlineMs()
 }
@@ -83,6 +83,14 @@ func MayBeFrozenByRestart(row flow.GroupPartition) (loaded snapshot.Sync, mayBeF
 	affected := flow.TranslatorForGeneration(f, mm2.Gen352, syncs).Translate(commit)
 	fixed := flow.TranslatorForGeneration(f, mm2.Gen371, syncs).Translate(commit)
 	return affected.OldestSync, affected.Untranslatable && fixed.Known && fixed.TargetOffset > checkpoint.Downstream
+}
+
+// IsCommitLate takes a partition whose checkpoint is not committed, and reports whether it has waited longer than usual. That is
+// a reason for doubt, whereas IsCommitOverdue is one for a finding.
+func IsCommitLate(row flow.GroupPartition) bool {
+	f := row.Flow
+	since := f.Model.WriteTime(CheckpointUncommittedSince(row.Checkpoint().OrZero()))
+	return !f.CheckpointTaskJustStarted() && f.Model.SnapshotStartMs-since > f.GroupSyncDeadlineMs()
 }
 
 // IsCommitOverdue reports whether a healthy MirrorMaker 2 would have committed the checkpoint by now. It is false just after a task start.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -64,9 +65,17 @@ func awaitsFirstCheckpoint(row flow.GroupPartition) bool {
 	return isAssigned && !row.Checkpoint().Known() && row.TargetOffset().Absent() && row.SourceOffset().ValueOr(-1) >= 0
 }
 
-// willFallBehind reports whether the group has a target offset, and goes on consuming on the source.
+// willFallBehind reports whether the group has a target offset, and may go on consuming on the source. A group without members
+// may be a nightly job, or use assign(). Before a move, it has been stopped for good.
 func willFallBehind(row flow.GroupPartition) bool {
-	return row.TargetOffset().Known() && row.Flow.Src.GroupHasMembers(row.Group) && !row.ActiveOnTarget()
+	if !row.TargetOffset().Known() || row.ActiveOnTarget() {
+		return false
+	}
+	if row.Flow.Src.GroupHasMembers(row.Group) {
+		return true
+	}
+	hasLeft := residence.HasMoved(row) || residence.MayHaveMoved(row) || residence.IsBeingLeft(row.Flow)
+	return !row.Flow.Model.IsForMove && !hasLeft && outcome.LeftoverOf(row) == outcome.NoLeftover
 }
 
 func predatesGroupOffsetSync(f *flow.Flow) bool {

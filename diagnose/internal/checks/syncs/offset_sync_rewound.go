@@ -86,7 +86,7 @@ func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 // HasPassedSyncRewind reports whether the partition's last rewind no longer concerns the group.
 func HasPassedSyncRewind(row flow.GroupPartition) bool {
 	r, exists := LastSyncRewind(row)
-	return exists && !r.DownstreamDecreased && !IsGroupAffectedBySyncRewind(row, r) && r.unconsumedRepeats(row) <= 0
+	return exists && !IsGroupAffectedBySyncRewind(row, r) && r.unconsumedRepeats(row) <= 0
 }
 
 func (r syncRewind) affectedRows() (out []flow.GroupPartition) {
