@@ -5,4 +5,4 @@
 
 go test -count=1 -timeout 0 ./fixtures/simulation/exhaustive -scope 1
 MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 ./internal/offset/... ./translate/... \
-  ./fixtures/simulation/{agreement,exhaustive,lives} ./fixtures/lab/sweep
+  ./fixtures/simulation/{agreement,exhaustive,laws,lives} ./fixtures/lab/sweep
