@@ -166,7 +166,7 @@ func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.C
 		return Undecided, IsUndecided, nil
 	case g.Moved && !isStopped:
 		return HasMoved, IsElsewhere, nil
-	case g.Outcome == finding.OutcomeResumes && isAbandoned(g):
+	case g.Outcome == finding.OutcomeResumes && g.IsAbandoned():
 		return IsReset, IsLeftOut, nil
 	case len(g.ExcludedTopics) > 0 && (g.Code == "" && !isStopped || g.Outcome == finding.OutcomeExcluded):
 		return LacksTopic, LacksOneTopic, nil
@@ -183,9 +183,4 @@ var harmOfOutcome = map[finding.FailoverOutcome]Harm{
 	finding.OutcomeExcluded:       LacksOneTopic,
 	finding.OutcomePending:        IsWaiting,
 	finding.OutcomeResumes:        Resumes,
-}
-
-// isAbandoned reports whether auto.offset.reset decides in all partitions, on the source as on the target.
-func isAbandoned(g *finding.GroupOutcome) bool {
-	return g.BelowLogStart > 0 && g.BelowLogStart+g.EmptyWithoutOffset == g.Partitions
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
@@ -16,7 +15,7 @@ func summarizeVerdict(model *flow.Model, r *finding.Report) {
 		groups[r.Partitions[i].Group] = true
 	}
 	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, len(groups), len(r.Partitions), len(r.NotChecked)
-	isInDoubt := r.PastedInputs.IsOffline() && r.PastedInputs.HasMissingData() ||
+	isInDoubt := r.SuspectedStop != nil || r.PastedInputs.IsOffline() && r.PastedInputs.HasMissingData() ||
 		slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == "unknown" })
 	for i := range r.Findings {
 		f := &r.Findings[i]
@@ -52,19 +51,5 @@ func moveForward(findings []finding.Finding, lead *finding.Finding) {
 			findings[first] = moved
 			return
 		}
-	}
-}
-
-// addSuspectedStop adds the command that decides the report's suspected stop, if it has one that the log does not explain.
-func addSuspectedStop(r *finding.Report, question *finding.OpenQuestion) {
-	if r.SuspectedStop == nil {
-		return
-	}
-	a := answer.Of(r)
-	if isExplainedByLog := a.Lead != nil && a.Lead.Code == codes.TroubleInLog; !isExplainedByLog {
-		r.OpenQuestion = question
-	}
-	if a.Stop != nil {
-		r.Summary.Text = a.Stop.Text + "; " + r.Summary.Text
 	}
 }

@@ -63,6 +63,11 @@ type FixStep struct {
 	// operator has to judge, and in a fix that was read from JSON.
 	Program     shell.Statement `json:"-"`
 	UndoProgram shell.Statement `json:"-"`
+	// Place says where the step's settings go, such as "in mm2.properties". A first screen prints it in place of Text, which
+	// names the settings again.
+	Place string `json:"-"`
+	// IsVerification is set if the step only diagnoses again. A first screen has its own line for that.
+	IsVerification bool `json:"-"`
 	// Fragment is the change in the format of the user's file, unless that is a properties file.
 	Fragment []string `json:"-"`
 	// Unedited names a file or manifest that lacks what the command changes, and that may be deployed again.

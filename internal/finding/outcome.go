@@ -190,3 +190,8 @@ type GroupOutcome struct {
 	EmptyWithoutOffset int `json:"emptyWithoutOffset,omitempty"`
 	BelowLogStart      int `json:"belowLogStart,omitempty"`
 }
+
+// IsAbandoned reports whether auto.offset.reset decides in all partitions, on the source as on the target.
+func (g *GroupOutcome) IsAbandoned() bool {
+	return g.BelowLogStart > 0 && g.BelowLogStart+g.EmptyWithoutOffset == g.Partitions
+}
