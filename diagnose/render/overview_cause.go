@@ -34,18 +34,12 @@ func (p *printer) sayCause(s *statements, f *finding.Finding) {
 	p.sayClues(s, f.Recurring, f.Suspect)
 }
 
-// placeOf says which line of a file or which partition a cause speaks of. The headline has room for neither.
+// placeOf says which line of a file a cause speaks of, since the headline has no room for it.
 func (p *printer) placeOf(f *finding.Finding) string {
-	switch s := f.Subject; {
-	case s.File != "" && s.Group == "":
+	if s := f.Subject; s.File != "" && s.Group == "" {
 		return fileLocation(p.Screen, finding.Subject{File: s.File, Line: s.Line}) + ": "
-	case s.Group == "" || s.Key != "" || s.File != "" || s.Partition == nil || *s.Partition < 0:
-		return ""
-	case hasSingleGroup(f):
-		return fmt.Sprintf("in %s-%d: ", s.Topic, *s.Partition)
-	default:
-		return fmt.Sprintf("%s in %s-%d: ", s.Group, s.Topic, *s.Partition)
 	}
+	return ""
 }
 
 // showsHarmOf reports whether the tables say what a finding costs. A row of groups that would still resume does not.
