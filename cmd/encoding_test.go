@@ -29,7 +29,7 @@ spec:
 		t.Fatal(err)
 	}
 	_, out, errs := run("check", name, "--fix")
-	if !strings.Contains(out, "  refresh.topics.interval.second: 60") {
+	if !strings.Contains(out, "- refresh.topics.interval.second: 60\n         + refresh.topics.interval.seconds: 60") {
 		t.Errorf("%s%s", out, errs)
 	}
 	if _, out, _ := run("check", name, "-o", "json"); strings.Contains(out, string(slugs.SyntaxError)) {

@@ -90,7 +90,7 @@ func (r remedy) withLostExcludes(o outcome) remedy {
 // withFollowUps adds the remedies for the errors that a remedy uncovers, such as a bad value behind a misspelled key.
 func (t *trial) withFollowUps(r remedy, o outcome) (remedy, bool) {
 	lacksChanges := func(d draft) bool { return len(d.advisedChanges()) == 0 }
-	r.needsReview = true
+	r.needsReview, r.paraphrase = true, "" // a follow-up may change the same line again, which no diff of the steps shows
 	for range maxFollowUps {
 		if len(o.reversals) > 0 || slices.ContainsFunc(o.newErrors, lacksChanges) {
 			break

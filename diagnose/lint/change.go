@@ -53,6 +53,9 @@ func (c change) step() finding.FixStep {
 		step.Text, step.Properties = "add the setting "+c.place, property(c.key, c.value)
 	case renameKey:
 		step.Text = fmt.Sprintf("in %s rename the key %s to %s", c.at, written, c.key)
+		if !c.hasStandIn() {
+			step.NewKey = c.key
+		}
 		if c.isCertain {
 			step.Rename = c.key
 		}

@@ -19,6 +19,10 @@ type remedy struct {
 	setup   *setup // may be nil outside mm2.properties
 	text    string
 	changes []change
+	// paraphrase is the start of text that says no more than the changes do, and alternative is the part that says what
+	// to do instead. Either may be empty.
+	paraphrase, alternative string
+
 	isGuess bool // the user may have meant something else, so every effect on a running flow is told
 	// isInert is true if it only removes a key that neither Kafka nor any rule reads, which needs no trial.
 	isInert bool
@@ -86,12 +90,31 @@ func (s *setup) fixBy(c change, format string, args ...any) []remedy {
 	return []remedy{{mode: s.mode, setup: s, text: fmt.Sprintf(format, args...), changes: []change{c}}}
 }
 
+// plainFix is fixBy for words that only spell out the change, so that a diff can stand in for them.
+func (s *setup) plainFix(c change, format string, args ...any) []remedy {
+	fixes := s.fixBy(c, format, args...)
+	fixes[0].paraphrase = fixes[0].text
+	return fixes
+}
+
+// paraphraseInText returns the paraphrase as the text has it, or "" if later words have become part of its sentence.
+func (r remedy) paraphraseInText() string {
+	whole := strings.TrimSuffix(r.paraphrase, ".") + "."
+	switch {
+	case r.paraphrase == "" || r.text == r.paraphrase:
+		return r.paraphrase
+	case strings.HasPrefix(r.text+" ", whole+" "):
+		return whole
+	}
+	return ""
+}
+
 func (s *setup) upgradeFix() []remedy {
 	return s.textOnlyFix("Upgrade to %s or later.", mm2.RecommendedRelease)
 }
 
 func (s *setup) changeValueFix(at location, value string) []remedy {
-	return s.fixBy(newValue(at, value), "Set %s = %s", at.key, s.escapeValue(value))
+	return s.plainFix(newValue(at, value), "Set %s = %s", at.key, s.escapeValue(value))
 }
 
 func (s *setup) trimFix(at location, trimmed string) []remedy {
@@ -99,12 +122,12 @@ func (s *setup) trimFix(at location, trimmed string) []remedy {
 }
 
 func (s *setup) renameFix(at location, key string) []remedy {
-	return s.fixBy(newName(at, key), "Use %s instead of %s.", key, printable(at.key))
+	return s.plainFix(newName(at, key), "Use %s instead of %s.", key, printable(at.key))
 }
 
 // addLineFix returns a fix that adds a line to mm2.properties.
 func (s *setup) addLineFix(key, value string) []remedy {
-	return s.fixBy(newLine(s.file, key, value), "Set %s = %s", key, value)
+	return s.plainFix(newLine(s.file, key, value), "Set %s = %s", key, value)
 }
 
 // changeFix returns a fix that gives the setting another value where it is written, or else for its flow alone.
@@ -136,7 +159,7 @@ func (s setting) splitByCluster(value string) *remedy {
 		changes, lines = append(changes, c), append(lines, c.key+" = "+setup.escapeValue(c.value))
 	}
 	text := "Replace the line with " + strings.Join(lines, " and ") + "."
-	return &remedy{mode: setup.mode, setup: setup, text: text, changes: changes}
+	return &remedy{mode: setup.mode, setup: setup, text: text, paraphrase: text, changes: changes}
 }
 
 // addFix returns a fix that adds the setting to its connector.
@@ -158,7 +181,7 @@ func (f *flow) addSettingFix(component conf.Component, key, value string) []reme
 	s, c := f.setup, f.newSettingOf(component, key, value)
 	switch {
 	case s.mode == mm2.ModeDedicated:
-		return s.fixBy(c, "Set %s = %s and restart MirrorMaker 2.", c.key, s.escapeValue(value))
+		return s.plainFix(c, "Set %s = %s and restart MirrorMaker 2.", c.key, s.escapeValue(value))
 	case c.key == "":
 		return s.textOnlyFix("Set the provider's equivalent of %s to %s.", key, displayValue(value))
 	case f.providerKeys() != nil:

@@ -208,7 +208,7 @@ func (p ineffectiveKey) replacementFix() []remedy {
 	if rename.key == "" {
 		return p.setup.textOnlyFix("Use %s instead of %s.", meant, written)
 	}
-	fix := p.setup.fixBy(rename, "Use %s instead of %s.", meant, written)
+	fix := p.setup.plainFix(rename, "Use %s instead of %s.", meant, written)
 	alsoSet := func(key, value string) {
 		c := newLine(p.at.file, key, value)
 		c.place = "in the same place"

@@ -71,7 +71,7 @@ func (p unknownAlias) describe() draft {
 	if p.meant != "" {
 		slug, fixes = slugs.WrongPrefix, p.setup.renameFix(p.at, p.meant)
 	} else if key := p.keyInListedCase(); key != "" {
-		fixes = p.setup.fixBy(newName(p.at, key), "Use %s instead of %s.", printable(key), printable(p.at.key))
+		fixes = p.setup.plainFix(newName(p.at, key), "Use %s instead of %s.", printable(key), printable(p.at.key))
 	}
 	if listing := p.setup.listAliasesFix(p.alias); listing != nil && p.meant == "" {
 		fixes = listing

@@ -29,7 +29,7 @@ func (p ineffectiveKey) clusterFactorFix() []remedy {
 		return s.fixBy(removal(p.at), "Remove %s: no flow creates such a topic on %s.", printable(p.at.key), printable(alias))
 	}
 	rename := change{kind: renameKey, at: p.at, key: keys[0], value: p.value, isCertain: p.canRename && len(keys) == 1}
-	fix := s.fixBy(rename, "Use %s instead of %s.", strings.Join(keys, " and "), printable(p.at.key))
+	fix := s.plainFix(rename, "Use %s instead of %s.", strings.Join(keys, " and "), printable(p.at.key))
 	for _, key := range keys[1:] {
 		if _, isSet := s.props.Lookup(key); !isSet {
 			fix[0].changes = append(fix[0].changes, newLine(s.file, key, p.value))

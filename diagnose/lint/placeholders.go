@@ -54,10 +54,11 @@ func restoreAliasPlaceholders(f *finding.Finding, placeholderByName map[string]s
 		restore(&f.Subjects[i].Key)
 	}
 	for i := range f.Fixes {
-		restore(&f.Fixes[i].Text)
+		parts := &f.Fixes[i].Parts
+		restore(&f.Fixes[i].Text, &parts.Caution, &parts.Paraphrase, &parts.Alternative)
 		for j := range f.Fixes[i].Steps {
 			step := &f.Fixes[i].Steps[j]
-			restore(&step.Text, &step.Rename, &step.Remove)
+			restore(&step.Text, &step.Rename, &step.NewKey, &step.Remove)
 			for k := range step.Properties {
 				restore(&step.Properties[k].Name)
 			}

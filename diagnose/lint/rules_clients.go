@@ -41,7 +41,7 @@ func setOnSameClient(key, value string) clientFix {
 			return c.setting(key).changeFix(value)
 		}
 		line := newLine(s.File, s.writtenPrefix()+key, value)
-		return c.flow.setup.fixBy(line, "Set %s = %s", line.key, value)
+		return c.flow.setup.plainFix(line, "Set %s = %s", line.key, value)
 	}
 }
 

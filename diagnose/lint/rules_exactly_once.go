@@ -45,7 +45,7 @@ type exactlyOnceNotOnWorker struct{ required setting }
 func (p exactlyOnceNotOnWorker) describe() draft {
 	f, s := p.required.flow, p.required.flow.setup
 	enable := f.newWorkerSetting(mm2.KeyExactlyOnce, "enabled")
-	which, fixes := "that writes to "+f.Target, s.fixBy(enable, "Set %s = enabled", enable.key)
+	which, fixes := "that writes to "+f.Target, s.plainFix(enable, "Set %s = enabled", enable.key)
 	if s.worker != nil {
 		which = "(" + s.worker.file + ")"
 		fixes[0].text += " in " + s.worker.file + "."

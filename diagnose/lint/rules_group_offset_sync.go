@@ -121,7 +121,8 @@ func (f *flow) selectsNoGroups() bool {
 // orRecordsOnly adds the advice for a flow that needs no offsets. In mm2.properties, two settings declare the same. From
 // 3.9.0 on, Connect rejects a checkpoint connector without checkpoints (KIP-1031), which only connect-mirror-maker tolerates.
 func (f *flow) orRecordsOnly(fix []remedy) []remedy {
-	fix[0].text = sentence(fix[0].text) + " " + finding.RecordsOnlyAdvice(f.Name())
+	fix[0].alternative = finding.RecordsOnlyAdvice(f.Name())
+	fix[0].text = sentence(fix[0].text) + " " + fix[0].alternative
 	if f.setup.mode != mm2.ModeDedicated {
 		return fix
 	}

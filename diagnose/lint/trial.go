@@ -37,6 +37,7 @@ func (t *trial) fixOf(r remedy) finding.Fix {
 	if len(r.changes) == 0 {
 		return fix
 	}
+	fix.Parts.Paraphrase, fix.Parts.Alternative = r.paraphraseInText(), r.alternative
 	for _, c := range r.changes {
 		fix.Steps = appendStep(fix.Steps, c.step())
 	}

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"reflect"
@@ -20,38 +19,46 @@ type LintOptions struct {
 	HideInfo bool // count info findings in the summary line without showing them
 }
 
-// WriteLintText writes configuration findings as text: file:line:column, the underlined source line, the cause and the
-// fix, then a summary line. Verbose adds the impact, alternative fixes and commands to confirm each finding.
+// WriteLintText writes configuration findings as text: file:line:column, the cause, and the fix as a diff or in words
+// below the source line, then a summary line. Verbose adds the impact, all fixes and commands to confirm each finding.
 func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
 	p := &printer{
 		Printer: term.Printer{Screen: o.Screen},
 		opts:    o.Options,
 		report:  &finding.Report{Tool: fwf.Tool, Command: fwf.Command, Findings: fwf.Findings},
 	}
-	blocks := fwf.lintBlocks(o.HideInfo)
-	if !o.Verbose {
-		blocks = joinIdleKeys(blocks)
+	blocks, hint := fwf.lintBlocks(o.HideInfo), ""
+	if o.Verbose {
+		p.lintDetails(fwf, blocks)
+	} else {
+		p.lintScreen(fwf, blocks)
+		hint = explainHint(blocks)
 	}
+	p.Blank()
+	p.Headline(fwf.lintVerdict(p, o.HideInfo, hint))
+	_, err := w.Write(p.Bytes())
+	return err
+}
+
+func (p *printer) lintDetails(fwf *FindingsWithFiles, blocks []lintBlock) {
 	for i, block := range blocks {
 		f := block[0]
 		p.Blank()
-		p.lintPlaces(fwf, block)
-		if keys := block.idleKeys(); len(keys) > 1 && !o.Verbose {
-			p.label("cause", p.prose(fmt.Sprintf("These %d settings are ignored: %s. -v says why.", len(keys), joinWithAnd(keys))))
-			p.label("fix", "Remove them, unless a custom class reads them.")
-		} else {
-			p.label("cause", p.prose(block.causes()))
-			p.lintAdvice(block)
+		for n, s := range fwf.placesOf(block) {
+			if n == 0 {
+				p.lintHeading(f, s)
+			} else {
+				p.label("also", p.clean(s.describe(f)))
+			}
+			p.excerpt(s, true)
 		}
+		p.label("cause", p.prose(block.causes()))
+		p.lintAdvice(block)
 		last := i+1 == len(blocks) || blocks[i+1][0].Code != f.Code
 		if f.Code > 0 && last {
 			p.label("docs", "mm2doctor explain "+f.Code.String())
 		}
 	}
-	p.Blank()
-	p.Headline(fwf.lintVerdict(p, o.HideInfo))
-	_, err := w.Write(p.Bytes())
-	return err
 }
 
 // lintBlock holds the findings of one code that have the same cause, or the same steps as their fix, in the same file.
@@ -193,17 +200,13 @@ func (fwf *FindingsWithFiles) lintBlocks(hideInfo bool) (blocks []lintBlock) {
 	return blocks
 }
 
-// maxPlaceLines is the number of lines after which a block quotes no further place, unless the output is verbose.
-const maxPlaceLines = 5
-
-// lintPlaces prints the heading of a block and the source lines of its findings.
-func (p *printer) lintPlaces(fwf *FindingsWithFiles, block lintBlock) {
+// placesOf returns the locations of a block's findings, each once.
+func (fwf *FindingsWithFiles) placesOf(block lintBlock) (places []location) {
 	type position struct {
 		file         string
 		line, column int
 		key          string
 	}
-	var places []location
 	seen := map[position]bool{}
 	for _, f := range block {
 		for _, s := range fwf.locations(f) {
@@ -213,20 +216,7 @@ func (p *printer) lintPlaces(fwf *FindingsWithFiles, block lintBlock) {
 			}
 		}
 	}
-	p.lintHeading(block[0], places[0])
-	start := p.Len()
-	for n, s := range places {
-		isEvident := len(places) > 1 && s.beginsItsLine() && !p.opts.Verbose
-		if n > 0 && (!isEvident || s.File != places[n-1].File) {
-			p.label("also", p.clean(s.describe(block[0])))
-		}
-		p.excerpt(s, !isEvident)
-		isFull := bytes.Count(p.Bytes()[start:], []byte("\n")) >= maxPlaceLines
-		if isFull && !p.opts.Verbose && n+1 < len(places) {
-			p.label("", fmt.Sprintf("%s %d more (-v)", p.Screen.Ellipsis(), len(places)-n-1))
-			break
-		}
-	}
+	return places
 }
 
 // beginsItsLine reports whether the quoted line alone shows which setting is meant.
@@ -235,7 +225,7 @@ func (s location) beginsItsLine() bool {
 	return ok && strings.TrimSpace(line) != "" && strings.TrimSpace(line[:start]) == ""
 }
 
-// lintAdvice prints what to do about the findings of a block. One cause may need a different fix in each place, so
+// lintAdvice prints all that is known of the findings of a block. One cause may need a different fix in each place, so
 // only repetitions are left out.
 func (p *printer) lintAdvice(block lintBlock) {
 	seen := map[string]bool{}
@@ -245,20 +235,7 @@ func (p *printer) lintAdvice(block lintBlock) {
 			p.label(label, text)
 		}
 	}
-	var cautions []string
 	for i, f := range block {
-		if !p.opts.Verbose {
-			if f.Severity > finding.Info && len(f.Fixes) > 0 {
-				fix := &f.Fixes[0]
-				text := truncate(fix.TextWithout(fix.Parts.Caution), longText)
-				if block.sharesWords(f) {
-					text = "In each place: " + text
-				}
-				labelOnce("fix", p.prose(text))
-				cautions = append(cautions, fix.Parts.Caution)
-			}
-			continue
-		}
 		labelOnce("observed", formatObserved(p.Screen, f.Observed))
 		labelOnce("impact", p.prose(f.Consequence))
 		if i == 0 || !reflect.DeepEqual(f.Fixes, block[i-1].Fixes) {
@@ -269,9 +246,6 @@ func (p *printer) lintAdvice(block lintBlock) {
 				p.printConfirmCommand(&f.ConfirmCommands[n])
 			}
 		}
-	}
-	for _, caution := range cautions {
-		labelOnce("caution", p.prose(truncate(caution, longText)))
 	}
 }
 
@@ -335,12 +309,12 @@ func WriteLintJSON(w io.Writer, fwf *FindingsWithFiles) error {
 // WriteLintVerdictLine writes only the summary line of WriteLintText, for --quiet.
 func WriteLintVerdictLine(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
 	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o.Options, report: &finding.Report{}}
-	head, _, text := fwf.lintVerdict(p, o.HideInfo)
+	head, _, text := fwf.lintVerdict(p, o.HideInfo, "")
 	_, err := fmt.Fprintln(w, head+text)
 	return err
 }
 
-func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool) (head string, headWidth int, text string) {
+func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool, hint string) (head string, headWidth int, text string) {
 	worst := finding.Severity(0)
 	for i := range fwf.Findings {
 		worst = max(worst, fwf.Findings[i].Severity)
@@ -360,10 +334,17 @@ func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool) (head strin
 	if n := fwf.countFixable(); n > 0 {
 		text += fmt.Sprintf("; --fix can fix %d", n)
 	}
-	if p.opts.ExitCode >= 0 {
-		text += fmt.Sprintf(" %s exit %d", p.Screen.Dash(), p.opts.ExitCode)
+	end := ""
+	if hint != "" {
+		end += fmt.Sprintf(" %s more: %s", p.Screen.DotSeparator(), hint)
 	}
-	return p.Screen.ApplyStyle(style, word) + ": ", len(word) + 2, text
+	if p.opts.ExitCode >= 0 {
+		end += fmt.Sprintf(" %s exit %d", p.Screen.DotSeparator(), p.opts.ExitCode)
+	}
+	if isWrapped := hint != "" && p.Screen.Width > 0; isWrapped { // keep the command and the exit code on one line
+		end = " " + strings.ReplaceAll(end[1:], " ", "\u00a0")
+	}
+	return p.Screen.ApplyStyle(style, word) + ": ", len(word) + 2, text + end
 }
 
 func (fwf *FindingsWithFiles) countFixable() (n int) {

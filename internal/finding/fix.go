@@ -65,6 +65,8 @@ type FixStep struct {
 	UndoProgram shell.Statement `json:"-"`
 	// Fragment is the change in the format of the user's file, unless that is a properties file.
 	Fragment []string `json:"-"`
+	// NewKey is the name that the step gives to the finding's key. Unlike Rename, it is set even if it needs review.
+	NewKey string `json:"-"`
 	// Unedited names a file or manifest that lacks what the command changes, and that may be deployed again.
 	Unedited string `json:"-"`
 	// GoOnIf is what the command must show for the later steps to be right.
