@@ -109,7 +109,11 @@ func printed(ts *testscript.TestScript, _ bool, args []string) {
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
 	line := ""
-	for l := range strings.SplitSeq(ts.ReadFile(args[1]), "\n") {
+	text := ts.ReadFile(args[1])
+	if isPurpose := strings.HasSuffix(args[2], ":"); isPurpose { // the command stands below it
+		text = strings.ReplaceAll(text, args[2]+"\n", "\n"+args[2])
+	}
+	for l := range strings.SplitSeq(text, "\n") {
 		if rest, ok := strings.CutPrefix(strings.TrimSpace(l), args[2]); ok && strings.HasPrefix(strings.TrimSpace(rest), "mm2doctor ") {
 			line = strings.TrimSpace(rest)
 		}

@@ -17,7 +17,7 @@ func (in *inputs) ownTopicsCaveat(kind plan.CaveatKind, subjects []plan.CaveatSu
 	if kind == plan.CaveatMissingProducerTopics {
 		topics = listSubjects(subjects, byTopic) + " (not on " + in.to.Alias + " yet)"
 	}
-	return caveat(kind, subjects, "in %s. If producers write there, consumers need auto.offset.reset=earliest; or use cutover", topics)
+	return caveat(kind, subjects, "in %s. To consume there, set auto.offset.reset=earliest, or use cutover", topics)
 }
 
 func (in *inputs) topicsWithoutCheckpointsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
@@ -33,7 +33,7 @@ func (d *Draft) unmeasuredLossCaveat() plan.Caveat {
 	case last == nil:
 		return caveat(plan.CaveatUnknownDataLoss, nil, "it is unknown how many records on %s were never replicated", d.from.Alias)
 	case last.What == finding.ActivityRecord:
-		return caveat(plan.CaveatUnknownDataLoss, nil, "unknown; the newest record in the replicated topics is %s old",
+		return caveat(plan.CaveatUnknownDataLoss, nil, "unknown; the replicated topics' newest record is %s old",
 			finding.FormatAge(1000*last.AgeSeconds))
 	}
 	return caveat(plan.CaveatUnknownDataLoss, nil, "unknown; replication from %s was last seen about %s ago",

@@ -28,16 +28,17 @@ func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 	if err := t.outcomeDetails(out, t.dryRunRows); err != nil {
 		return err
 	}
+	t.beginActionsOf(out)
 	if !o.IsPlanShown || out.WillNotLast() {
-		t.beginActions()
 		t.writeSteps(t.stepsAfterWrite(out))
 	}
+	t.outcomeRemarks(out)
 	return t.flush(w)
 }
 
 func (t *printer) dryRunRows(out *apply.Outcome) error {
 	table := term.Table{
-		Indent:   2,
+		Indent:   tableIndent,
 		MaxRows:  t.rowLimit(maxRows),
 		MoreHint: t.moreHint(),
 		Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true},

@@ -144,7 +144,20 @@ func (e evidence) remarks(p *plan.Plan) (out string) {
 	return out
 }
 
-// caveatLabels holds the label for each kind of caveat. Labels must fit the label column.
+// caveatLead returns the words that a note needs before a caveat's message, if that does not name its subject.
+func caveatLead(p *plan.Plan, kind plan.CaveatKind) string {
+	switch kind {
+	case plan.CaveatUnknownDataLoss, plan.CaveatStreamsState, plan.CaveatStaleState:
+		return caveatLabels[kind] + ": "
+	case plan.CaveatProducerTopics, plan.CaveatMissingProducerTopics, plan.CaveatTopicsWithoutOffsets:
+		if p.From.Lost {
+			return caveatLabels[kind] + " "
+		}
+	}
+	return ""
+}
+
+// caveatLabels names each kind of caveat, for the formats that label every line.
 var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatGroupsAway:            "Home",
 	plan.CaveatResidentGroups:        "Excluded",

@@ -17,15 +17,16 @@ func TestSummaryClaimsNoMoreThanWeakestRow(t *testing.T) {
 		{proof.Grade{Level: proof.Bounded}, "0", "0. Evidence: 2 proved, 1 bounded."},
 		{proof.Grade{}, "unverified", "unverified. Evidence: 2 proved, 1 unverified."},
 		{proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeInOrder, SampleSpacing: 4096}, "0 assumed",
-			"0 (evidence: 2 proved, 1 assumed), unless: - the replicator reordered records, or is replicating a range again " +
+			"0 (evidence: 2 proved, 1 assumed), unless the replicator reordered records, or is replicating a range again. " +
 				"Record order was sampled, which detects a misplaced range of 4,096 offsets or more; raise --read-budget to check all of it."},
 	} {
 		p := base(t)
 		p.Groups[1].Rows[0].Grade = c.grade
 		group := groupImpact(&p.Groups[1])
 		totals := newPrinter(p, Options{})
-		totals.writeTotals()
-		_, sum, _ := strings.Cut(strings.Join(strings.Fields(totals.String()), " ")+".", "Skipped ")
+		totals.writeTotals(nil)
+		_, sum, _ := strings.Cut(strings.Join(strings.Fields(totals.String()), " "), "Skipped: ")
+		sum, _, _ = strings.Cut(sum, " Duplicates: ")
 		if sum != c.sum || group.evidence.skippedCell(group.skipped) != c.cell {
 			t.Errorf("%+v: %q, %q", c.grade, sum, group.evidence.skippedCell(group.skipped))
 		}

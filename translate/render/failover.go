@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -17,12 +16,8 @@ func (t *printer) isFailover() bool {
 	return t.plan != nil && (t.plan.From.Lost || t.opts.IsSourceLost)
 }
 
-// writePrecautions precedes a write. Without one, they are the first of startSteps.
-func (t *printer) writePrecautions() {
-	if t.isFailover() && t.plan.Summary.ToCommit > 0 {
-		t.label("Stop first", term.StyleWarning, whatToStop(t.plan))
-	}
-}
+// needsPrecautions reports whether something must be stopped before the write. Without one, that is the first of startSteps.
+func (t *printer) needsPrecautions() bool { return t.isFailover() && t.plan.Summary.ToCommit > 0 }
 
 func whatToStop(p *plan.Plan) string {
 	text := fmt.Sprintf("MirrorMaker 2 (%s) and %s's applications; keep them stopped", p.Flow, p.From.Alias)
@@ -34,7 +29,7 @@ func whatToStop(p *plan.Plan) string {
 
 // failoverResultRows returns the height of the result that follows a plan if all goes well.
 func failoverResultRows(p *plan.Plan, o Options) int {
-	const verdictRows, undoRows = 1, 2
+	const verdictRows, undoRows = 1, 3
 	t := newPrinter(p, o)
 	t.writeSteps(startSteps(p, groupsUnreadyByPlan(p)))
 	if p.Summary.ToCommit == 0 {

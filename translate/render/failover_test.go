@@ -83,7 +83,7 @@ func TestSkipOfARefusedGroupIsConditionalIfItRunsOnTheTarget(t *testing.T) {
 	for code, want := range map[finding.Code]bool{codes.RefusedActiveGroup: true, codes.PlanStale: false} {
 		refused := []plan.Row{{Action: plan.ActionRefused, CurrentImpact: &plan.OffsetImpact{Skipped: 50, IsExact: true}}}
 		out := newPrinter(&plan.Plan{To: plan.Cluster{Alias: "b"}, Groups: []plan.Group{{RefusalCode: code, Rows: refused}}}, Options{})
-		out.writeTotals()
+		out.writeTotals(nil)
 		text := strings.Join(strings.Fields(out.String()), " ")
 		if !strings.Contains(text, "at least 50 records") || strings.Contains(text, "unless the consumers on b have processed them") != want {
 			t.Errorf("%v: %s", code, text)

@@ -50,17 +50,17 @@ func TestHeadlineIsOneLineInAPipe(t *testing.T) {
 	refused, dryRun := verified(0), outcome()
 	refused.Refusal, dryRun.DryRun = &apply.Refusal{Code: 703, Reason: "another cluster"}, true
 	for want, value := range map[string]any{
-		"PLAN       a->b: 2 offsets to set on b. Not applied yet.":                   base(t),
-		"PLAN       a->b: 2 offsets to set on b; 1 of 2 groups still active on a.":   running(t),
-		"PARTIAL    MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not":     outcome(),
-		"PLAN       dry run: nothing was written on b (Xy)":                          dryRun,
-		"REFUSED    the plan could not be verified (MM2D-703)":                       refused,
-		"DONE       the plan sets no offsets on b":                                   verified(0),
-		"DONE       3 offsets are as planned on b":                                   verified(3),
-		"DONE       3 offsets are as planned on b; consumers have taken over 1 more": verified(3, 11),
-		"DONE       1 offset was planned; consumers have since moved past it":        verified(0, 11),
-		"DONE       2 offsets were planned; consumers have since moved past them":    verified(0, 11, 12),
-		"DONE       2 offsets were planned; consumers have since taken them over":    verified(0, 11, 9),
+		"PLAN     a->b: 2 offsets to set on b":                                     base(t),
+		"PLAN     a->b: 2 offsets to set on b; 1 of 2 groups still active on a":    running(t),
+		"PARTIAL  MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not":     outcome(),
+		"PLAN     dry run: nothing was written on b (Xy)":                          dryRun,
+		"REFUSED  the plan could not be verified (MM2D-703)":                       refused,
+		"DONE     the plan sets no offsets on b":                                   verified(0),
+		"DONE     3 offsets are as planned on b":                                   verified(3),
+		"DONE     3 offsets are as planned on b; consumers have taken over 1 more": verified(3, 11),
+		"DONE     1 offset was planned; consumers have since moved past it":        verified(0, 11),
+		"DONE     2 offsets were planned; consumers have since moved past them":    verified(0, 11, 12),
+		"DONE     2 offsets were planned; consumers have since taken them over":    verified(0, 11, 9),
 	} {
 		if got := textOf(t, value, false)[0]; got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -68,16 +68,21 @@ func TestHeadlineIsOneLineInAPipe(t *testing.T) {
 	}
 }
 
-func TestLongOutputRepeatsItsVerdict(t *testing.T) {
-	for n, want := range map[int]string{24: "", 25: "\nOK verdict\n"} {
+func TestOnlyLongVerboseOutputRepeatsItsVerdict(t *testing.T) {
+	const headline = "OK       verdict\n"
+	for _, c := range []struct {
+		lines     int
+		isVerbose bool
+		end       string
+	}{{24, true, ""}, {25, true, "\n" + headline}, {25, false, ""}} {
 		var b bytes.Buffer
-		p := &printer{}
-		p.writeHeadline("OK ", "verdict")
-		for range n - 1 {
+		p := &printer{opts: Options{Verbose: c.isVerbose}}
+		p.writeHeadline(statusWord{word: "OK"}, "verdict")
+		for range c.lines - 1 {
 			p.Line("x")
 		}
-		if err := p.flush(&b); err != nil || b.String() != "OK verdict\n"+strings.Repeat("x\n", n-1)+want {
-			t.Errorf("%d lines: %q, %v", n, &b, err)
+		if err := p.flush(&b); err != nil || b.String() != headline+strings.Repeat("x\n", c.lines-1)+c.end {
+			t.Errorf("%+v: %q, %v", c, &b, err)
 		}
 	}
 	applied := outcome()
@@ -85,7 +90,7 @@ func TestLongOutputRepeatsItsVerdict(t *testing.T) {
 	dryRun := *applied
 	dryRun.DryRun = true
 	for _, value := range []any{many(t), applied, &dryRun, verified(0, make([]int64, 30)...)} {
-		if lines := textOf(t, value, true); len(lines) <= term.StandardRows || !slices.Contains(lines[len(lines)-3:], lines[0]) {
+		if lines := textOf(t, value, true); len(lines) <= term.StandardRows || !slices.Contains(lines[len(lines)-term.StandardRows/2:], lines[0]) {
 			t.Errorf("the verdict is not repeated:\n%s", strings.Join(lines, "\n"))
 		}
 	}
@@ -133,7 +138,7 @@ func TestLargePlanFitsTheScreenAndShowsItsRisksBeforeThePrompt(t *testing.T) {
 	}
 	lines, id := strings.Split(strings.TrimSpace(b.String()), "\n"), p.Groups[3].TargetGroup
 	isWorstFirst, last := strings.Fields(lines[3])[0] == id, lines[len(lines)-1]
-	if len(lines) > term.StandardRows-promptRows || !isWorstFirst || last != "Note       "+id+": its offsets may expire" {
+	if len(lines) > term.StandardRows-promptRows || !isWorstFirst || last != "         "+id+": its offsets may expire." {
 		t.Errorf("%d lines:\n%s", len(lines), &b)
 	}
 }

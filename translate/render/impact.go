@@ -87,9 +87,13 @@ func (i *impact) merge(o impact) {
 	i.skipped.merge(o.skipped)
 }
 
+func (i *impact) hasNoOffsetYet() bool {
+	return i.withoutOffset > 0 && i.withoutOffset == i.set+i.correct
+}
+
 // formatCurrentDuplicates formats the duplicates without the plan, or returns "no offset" if the target has no committed offsets.
 func (i *impact) formatCurrentDuplicates() string {
-	if i.withoutOffset > 0 && i.withoutOffset == i.set+i.correct {
+	if i.hasNoOffsetYet() {
 		return "no offset"
 	}
 	if isWholeLag := !i.duplicates.AreCounted() && i.duplicatesNow.low == 0; isWholeLag {

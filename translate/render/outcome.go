@@ -25,9 +25,9 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 		verdict.style = term.StyleWarning
 	}
 	if isPlainSuccess(out) {
-		t.writeHeadline(t.labelColumn(verdict.word, verdict.style), t.successText(out))
+		t.writeHeadline(verdict, t.successText(out))
 	} else if repeatsPlan := t.isFailover() && o.IsPlanShown && out.Result == apply.ResultDone && !out.Wrote; repeatsPlan {
-		t.writeHeadline(t.labelColumn(verdict.word, verdict.style), OutcomeSummaryLine(out))
+		t.writeHeadline(verdict, OutcomeSummaryLine(out))
 	} else {
 		t.writeOutcomeHeadline(verdict, OutcomeSummaryLine(out), t.partitionTotals(out))
 	}
@@ -35,19 +35,36 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 		return err
 	}
 	if isOneBlock := t.isFailover() && t.String() == t.verdict; !isOneBlock {
+		t.beginActionsOf(out)
+	}
+	t.writeOffer(term.LabelNext, "To finish the run:", out.ResumeCommands...)
+	t.writeSteps(steps)
+	t.writeRewind(o.RewindCommand)
+	if isAlternative := t.lastLabel != ""; isAlternative {
+		t.writeOffer(term.LabelOr, "To undo this:", out.RollbackCommands...)
+		t.writeVerifyCommand()
+	} else {
+		t.writeVerifyCommand()
+		t.writeOffer(term.LabelNote, "To undo this:", out.RollbackCommands...)
+	}
+	t.outcomeRemarks(out)
+	if isNamedByCommand := len(out.RollbackCommands)+len(out.ResumeCommands) > 0; out.Journal != "" && !isNamedByCommand {
+		t.Line(t.margin(term.LabelNote) + "Journal: " + t.clean(out.Journal))
+	}
+	return t.flush(w)
+}
+
+// beginActionsOf keeps the steps against an overwrite in one paragraph with its cause.
+func (t *printer) beginActionsOf(out *apply.Outcome) {
+	if out.Overwrite == nil {
 		t.beginActions()
 	}
-	if isNamedByCommand := len(out.RollbackCommands)+len(out.ResumeCommands) > 0; out.Journal != "" && !isNamedByCommand {
-		t.Line(t.labelColumn("Journal", term.StyleBold) + t.clean(out.Journal))
+}
+
+func (t *printer) writeVerifyCommand() {
+	if command := t.opts.VerifyCommand; command != "" {
+		t.writeCommand(t.margin(term.LabelVerify), term.Margin, command)
 	}
-	t.writeCommands("Undo", out.RollbackCommands...)
-	if o.VerifyCommand != "" {
-		t.writeCommands("Verify", o.VerifyCommand)
-	}
-	t.writeCommands("Resume", out.ResumeCommands...)
-	t.writeRewind(o.RewindCommand)
-	t.writeSteps(steps)
-	return t.flush(w)
 }
 
 // stepsAfterWrite returns what is left to do once the write has ended: in a failover, for the groups that still run on
@@ -161,8 +178,8 @@ func (t *printer) successText(out *apply.Outcome) string {
 }
 
 func (t *printer) writeOutcomeHeadline(verdict statusWord, text, totals string) {
-	t.writeHeadline(t.labelColumn(verdict.word, verdict.style), text)
-	t.label("", term.StylePlain, totals)
+	t.writeHeadline(verdict, text)
+	t.field("", totals)
 }
 
 type statusWord struct {
@@ -178,22 +195,16 @@ var resultVerdicts = map[string]statusWord{
 
 func (t *printer) outcomeDetails(out *apply.Outcome, table func(*apply.Outcome) error) error {
 	if r := out.Refusal; r != nil {
-		t.Blank()
-		t.Line(t.Screen.ApplyStyle(term.StyleBold, r.Code.String()) + " " + slug(r.Code))
-		t.writeWrapped("  cause    ", 11, r.Reason)
-		if r.Fix != "" {
-			t.writeWrapped("  fix      ", 11, r.Fix)
-		}
+		t.writeCause(fmt.Sprintf("%s (%s)", r.Reason, r.Code), r.Fix)
 		return nil
-	}
-	if o := out.Overwrite; o != nil {
-		t.label("Warning", term.StyleWarning, o.Reason)
 	}
 	if err := table(out); err != nil {
 		return err
 	}
-	t.outcomeRemarks(out)
 	t.writeFailedGroups(out)
+	if o := out.Overwrite; o != nil {
+		t.writeCause(o.Reason)
+	}
 	return nil
 }
 
@@ -283,11 +294,16 @@ func (t *printer) writeFailedGroups(out *apply.Outcome) {
 			all.add(r, g.TargetGroup)
 		}
 	}
-	title := "Not as planned:"
-	if out.Command == "rollback" {
-		title = "Not rolled back:"
+	for _, rs := range batchReasons(&all) {
+		if t.opts.Verbose {
+			for _, r := range rs {
+				t.writeCause(fmt.Sprintf("%s %s (%s): %s", formatIDs(all.ids[r]), r.action, r.code, r.because), r.next)
+			}
+			continue
+		}
+		r := rs[0]
+		t.writeCause(fmt.Sprintf("%s %s (%s): %s%s", formatIDs(all.idsOf(rs)), r.action, r.code, r.because, moreLikeThis(len(rs)-1)), r.next)
 	}
-	t.writeReasons(title, &all)
 }
 
 // explainedRefusals returns the codes of the refused groups whose cause the plan on the screen has given.
@@ -306,7 +322,7 @@ func (t *printer) explainedRefusals() map[string]finding.Code {
 
 func (t *printer) outcomeRows(out *apply.Outcome) error {
 	tab := term.Table{
-		Indent:   2,
+		Indent:   tableIndent,
 		MaxRows:  t.rowLimit(maxRows),
 		MoreHint: t.moreHint(),
 		Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
@@ -336,11 +352,13 @@ func (t *printer) outcomeRows(out *apply.Outcome) error {
 		return nil
 	}
 	t.Blank()
-	t.Line("Partitions:")
 	return tab.Render(&t.Buffer, t.Screen)
 }
 
 func (t *printer) outcomeRemarks(out *apply.Outcome) {
+	if out.Refusal != nil {
+		return
+	}
 	told := t.toldRemarks()
 	var all groupsByKey[string]
 	for _, g := range out.Groups {
@@ -351,7 +369,9 @@ func (t *printer) outcomeRemarks(out *apply.Outcome) {
 		}
 	}
 	general := slices.DeleteFunc(slices.Clone(out.Remarks), func(r string) bool { return slices.Contains(t.opts.ShownRemarks, r) })
-	t.section("Notes:", slices.Concat(general, all.lines()))
+	for _, remark := range slices.Concat(general, all.lines()) {
+		t.note(remark)
+	}
 }
 
 // toldRemarks returns, by group, the plan's remarks that the screen has elsewhere.

@@ -37,27 +37,24 @@ func outcome() *apply.Outcome {
 	}
 }
 
-const partialText = `PARTIAL    MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not
-           offsets: 3 written, 1 refused, 1 failed
+const partialText = `PARTIAL  MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not
+         offsets: 3 written, 1 refused, 1 failed
 
-Partitions:
-  group  topic     part  before  to  found  result
-  audit  a.orders     1       7  41      7  failed MM2D-315
-  audit  a.orders     0    none  40     40  written (log start)
+    group  topic     part  before  to  found  result
+    audit  a.orders     1       7  41      7  failed MM2D-315
+    audit  a.orders     0    none  40     40  written (log start)
 
-Notes:
-  ship: a Streams application
+Cause    audit partly written (MM2D-315): orders-1: OFFSET_METADATA_TOO_LARGE
+Next     raise offset.metadata.max.bytes
 
-Not as planned:
-  ✖ audit  partly written  MM2D-315 commit-metadata-too-large
-      cause    orders-1: OFFSET_METADATA_TOO_LARGE
-      fix      raise offset.metadata.max.bytes
-  ✖ billing  refused  MM2D-701 refused-active-group
-      cause    the group is Stable
-      fix      stop it
+Cause    billing refused (MM2D-701): the group is Stable
+Next     stop it
 
-Undo       mm2doctor translate rollback j.json
-Resume     mm2doctor translate apply --resume j.json
+Next     To finish the run:
+           mm2doctor translate apply --resume j.json
+Or       To undo this:
+           mm2doctor translate rollback j.json
+Note     ship: a Streams application.
 `
 
 func TestOutcome(t *testing.T) {
@@ -73,7 +70,8 @@ func TestOutcome(t *testing.T) {
 	if err := WriteOutcomeText(&b, refused, Options{Screen: term.Screen{Width: 100, Unicode: true}}); err != nil {
 		t.Fatal(err)
 	}
-	if d := cmp.Diff("REFUSED    nothing was written on b\n           offsets: none to write\n\nMM2D-703 wrong-cluster\n  cause    another cluster\n  fix      check the address\n", b.String()); d != "" {
+	const want = "REFUSED  nothing was written on b\n         offsets: none to write\n\nCause    another cluster (MM2D-703)\nNext     check the address\n"
+	if d := cmp.Diff(want, b.String()); d != "" {
 		t.Error(d)
 	}
 	b.Reset()
@@ -96,10 +94,10 @@ func TestNextStepAsksWhetherTheGroupsMove(t *testing.T) {
 	if err := WriteOutcomeText(&text, out, Options{Screen: term.Screen{Width: 80}, AppliedPlan: applied}); err != nil {
 		t.Fatal(err)
 	}
-	const want = `Next       are the groups moving to b?
-           - No: if you stopped their consumers on a, start them there again
-           - Yes: start them on b, add the groups to MirrorMaker 2's
-             groups.exclude, and declare that home (mm2doctor explain home)
+	const want = `Next     are the groups moving to b?
+         - No: if you stopped their consumers on a, start them there again
+         - Yes: start them on b, add the groups to MirrorMaker 2's
+           groups.exclude, and declare that home (mm2doctor explain home)
 `
 	if !strings.HasSuffix(text.String(), want) {
 		t.Errorf("got:\n%s\nwant it to end with:\n%s", &text, want)

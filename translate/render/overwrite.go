@@ -24,7 +24,7 @@ func (t *printer) stepsAgainstOverwrite() []step {
 		next.Apply = next.ReplanAndApply
 	}
 	steps, _ := nextSteps(t.plan, t.plan.GroupsActiveOnSource(), &next)
-	if t.plan.From.Lost && t.plan.Summary.ToCommit > 0 { // the plan has this under "Stop first"
+	if t.plan.From.Lost && t.plan.Summary.ToCommit > 0 { // see needsPrecautions
 		steps = slices.Insert(steps, 0, step{text: "stop " + whatToStop(t.plan)})
 		if len(steps) == 1 {
 			steps = append(steps, step{text: string(plan.ApplyPlan)})

@@ -69,8 +69,19 @@ func (r groupRow) toSetCell() string {
 	return finding.FormatCount(r.set)
 }
 
+// duplicatesCell shows a change only from a number of duplicates: "no offset -> 0" would read as an offset.
 func (r groupRow) duplicatesCell() string {
+	if r.hasNoOffsetYet() {
+		return r.formatDuplicates()
+	}
 	return formatChange(r.formatCurrentDuplicates(), r.formatDuplicates())
+}
+
+func (r groupRow) nowCell() string {
+	if r.hasNoOffsetYet() {
+		return "no offset"
+	}
+	return ""
 }
 
 func (r groupRow) lagCell() string { return finding.FormatCount(r.duplicates.Lag) }
@@ -116,6 +127,9 @@ func (t *printer) figureColumns(rows []groupRow) (columns []figureColumn) {
 	if slices.ContainsFunc(rows, isNews) {
 		columns = append(columns, figureColumn{"skipped", groupRow.skippedCell})
 	}
+	if !t.plan.From.Lost && slices.ContainsFunc(rows, func(r groupRow) bool { return r.hasNoOffsetYet() }) {
+		columns = append(columns, figureColumn{"now on " + t.clean(t.plan.To.Alias), groupRow.nowCell})
+	}
 	return columns
 }
 
@@ -126,15 +140,16 @@ func formatChange(now, afterPlan string) string {
 	return now + " -> " + afterPlan
 }
 
-func (t *printer) writeGroupTable(limit int) error {
+// writeGroupTable returns the rows that it has shown.
+func (t *printer) writeGroupTable(limit int) ([]groupRow, error) {
 	if limit == 0 {
-		return nil
+		return nil, nil
 	}
 	rows := t.groupRows()
 	if len(rows) == limit+1 { // the row is no longer than the hint
 		limit++
 	}
-	table := term.Table{Indent: 2, MaxRows: t.rowLimit(limit), MoreHint: t.moreHint(), Columns: []term.Column{
+	table := term.Table{Indent: tableIndent, MaxRows: t.rowLimit(limit), MoreHint: t.moreHint(), Columns: []term.Column{
 		{Title: "group", Shrinkable: true}, {Title: "to set", IsNumeric: true},
 	}}
 	figures := t.figureColumns(rows)
@@ -154,12 +169,12 @@ func (t *printer) writeGroupTable(limit int) error {
 	}
 	t.Blank()
 	if err := table.Render(&t.Buffer, t.Screen); err != nil {
-		return err
+		return nil, err
 	}
 	if s := &t.plan.Summary; s.ToCommit > 0 && s.AlreadyCorrect > 0 {
-		t.Line("  " + keptSentence(t.plan))
+		t.Line(term.Spaces(tableIndent) + keptSentence(t.plan))
 	}
-	return nil
+	return rows[:min(len(rows), table.MaxRows)], nil
 }
 
 // moreHint says how to see the rows that a table leaves out.
@@ -178,7 +193,7 @@ func (t *printer) writeProblemTable(limit int) error {
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b tableRow) int { return cmp.Compare(a.rank(), b.rank()) })
-	table := term.Table{Indent: 2, MaxRows: limit, MoreHint: t.moreHint(), Columns: []term.Column{
+	table := term.Table{Indent: tableIndent, MaxRows: limit, MoreHint: t.moreHint(), Columns: []term.Column{
 		{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
 		{Title: "now", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "problem"},
 	}}

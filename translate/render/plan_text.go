@@ -14,20 +14,22 @@ import (
 )
 
 const (
-	maxWidth   = 80
-	labelWidth = 11
+	maxWidth    = 80
+	tableIndent = 4
 )
 
 // promptRows is the height of the confirmation that follows a plan.
 const promptRows = 3
 
-// WritePlanText writes the plan for a terminal: its status, the groups that it changes, the totals, the warnings and the
-// next steps. Verbose adds every partition with its evidence. It returns only errors from w.
+// WritePlanText writes the plan for a terminal: its status, the groups that it changes, what stands in its way, the
+// next steps and the notes.
+// Verbose adds every partition with its evidence. It returns only errors from w.
 func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 	d, height, fewestRows := summarize(p, o.NextCommands), term.StandardRows-1, minRows
 	isFailover := p.From.Lost && p.Summary.ToCommit+p.Summary.AlreadyCorrect > 0
-	if o.IsBeingApplied && (p.Summary.ToCommit > 0 || isFailover) { // the verdict comes after the write
-		d.status, d.text = "Plan", strings.TrimSuffix(d.text, " Not applied yet.")
+	d.text = strings.TrimSuffix(strings.TrimSuffix(d.text, "."), ". Not applied yet") // the last line says so
+	if o.IsBeingApplied && (p.Summary.ToCommit > 0 || isFailover) {                   // the verdict comes after the write
+		d.status = "Plan"
 		height = term.StandardRows - promptRows
 		if isFailover && (!o.HasPrompt || p.Summary.ToCommit == 0) {
 			height = term.StandardRows - failoverResultRows(p, o)
@@ -51,33 +53,82 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 }
 
 func (t *printer) writePlan(d *planSummary, tableRows int) error {
-	t.writeHeadline(t.labelColumn(d.status, d.style), d.flow+": "+d.text)
-	t.writeTopicPairs()
-	if err := t.writeGroupTable(tableRows); err != nil {
+	t.writeHeadline(statusWord{d.status, d.style}, d.flow+": "+d.text)
+	shown, err := t.writeGroupTable(tableRows)
+	if err != nil {
 		return err
 	}
-	if !t.opts.Verbose {
-		if err := t.writeProblemTable(max(tableRows, minRows)); err != nil {
-			return err
+	if t.opts.Verbose {
+		err = t.writeDetails()
+	} else {
+		err = t.writeProblemTable(max(tableRows, minRows))
+	}
+	if err != nil {
+		return err
+	}
+	t.beginActions()
+	t.writeObstacles(d)
+	t.writePlanSteps(d)
+	t.writeTotals(shown)
+	t.writeWarnings(d)
+	t.writeFooter(d)
+	return nil
+}
+
+// writeObstacles says why offsets are not in the plan, and what to do about each reason.
+func (t *printer) writeObstacles(d *planSummary) {
+	for _, f := range t.planFindings() {
+		if f.Severity == finding.Error {
+			t.writeFinding(f)
 		}
 	}
-	t.Blank()
-	t.writeTotals()
-	t.writeWarnings(d)
-	if t.opts.Verbose {
-		if err := t.writeDetails(); err != nil {
-			return err
-		}
-	} else {
+	if !t.opts.Verbose {
 		t.writeRefusals(d.refused)
 	}
-	t.writePrecautions()
-	t.beginActions()
 	if next := t.opts.NextCommands; next != nil {
 		t.writeRewind(next.Rewind)
 	}
-	t.writeSteps(d.steps)
-	return nil
+}
+
+func (t *printer) writePlanSteps(d *planSummary) {
+	steps := d.steps
+	switch {
+	case !t.needsPrecautions():
+	case len(steps) == 0:
+		steps = []step{{text: "first stop " + whatToStop(t.plan)}}
+	default:
+		steps = append([]step{{text: "stop " + whatToStop(t.plan)}}, steps...)
+	}
+	if !t.opts.Verbose {
+		steps = withoutGuardedCommands(steps)
+	}
+	if len(steps) > 0 || d.why != "" {
+		t.Blank()
+	}
+	if why := d.why; why != "" {
+		if !d.saysOverwritten {
+			why = "a running MirrorMaker 2 would overwrite these offsets: " + why
+		}
+		t.field(term.LabelCause, t.sentence(fmt.Sprintf("%s (%s)", why, codes.WillBeOverwritten)))
+	}
+	t.writeSteps(steps)
+}
+
+// withoutGuardedCommands leaves to -v the commands that are too intricate to type. The step that saves the plan then
+// shows them, since a later plan may have other steps.
+func withoutGuardedCommands(steps []step) []step {
+	saveAt := slices.IndexFunc(steps, func(x step) bool { return x.savesPlan })
+	if saveAt < 0 || !slices.ContainsFunc(steps, func(x step) bool { return x.isGuarded }) {
+		return steps
+	}
+	steps = slices.Clone(steps)
+	steps[saveAt] = newStep("save the plan, and show all commands:", steps[saveAt].lines[0]+" -v")
+	for i, x := range steps {
+		if x.isGuarded {
+			steps[i] = step{text: fmt.Sprintf("%s (step %d shows the command)", x.text, saveAt+1)}
+		}
+	}
+	return steps
 }
 
 // writeRewind offers NextCommands.Rewind, if there is such a command.
@@ -85,31 +136,70 @@ func (t *printer) writeRewind(command string) {
 	if command == "" {
 		return
 	}
-	effect := "this sets the lower offsets of the groups that have not run on " + t.plan.To.Alias + ":"
+	effect := "To set the lower offsets of the groups that have not run on " + t.plan.To.Alias + ":"
 	if rewound := t.plan.UnreplicatedRewinds(); len(rewound.Groups) > 0 {
-		effect = fmt.Sprintf("this sets the offsets of %s; the rewind skips nothing, and causes at most %s:",
+		effect = fmt.Sprintf("To set the offsets of %s; the rewind skips nothing, and causes at most %s:",
 			formatIDs(rewound.Groups), finding.CountWithNoun(int(rewound.MaxDuplicates), "duplicate"))
 	}
-	t.label("Rewind", term.StyleWarning, effect)
-	t.writeCommands("", command)
+	t.writeOffer(term.LabelOr, effect, command)
 }
 
 // writeWarnings writes what may keep the operator from applying the plan.
 func (t *printer) writeWarnings(d *planSummary) {
+	for _, f := range t.planFindings() {
+		if f.Severity < finding.Error {
+			t.writeFinding(f)
+		}
+	}
 	if isNamedByStep := len(d.steps) > 0; d.active != "" && !isNamedByStep {
-		t.label("Active", term.StyleWarning, d.active)
+		t.note("still active on " + t.plan.From.Alias + ": " + d.active)
 	}
 	t.writeCaveats()
 	if t.opts.IsBeingApplied && !t.opts.Verbose {
 		for _, remark := range t.remarksBeforeWrite() {
-			t.label("Note", term.StyleWarning, remark)
+			t.note(remark)
 		}
 	}
-	if d.why != "" {
-		t.label("Warning", term.StyleWarning,
-			fmt.Sprintf("a running MirrorMaker 2 would overwrite these offsets: %s (%s)", d.why, codes.WillBeOverwritten))
+	t.writeTopicPairs()
+}
+
+// writeFooter ends a plan that is only shown.
+func (t *printer) writeFooter(d *planSummary) {
+	if t.opts.IsBeingApplied {
+		return
 	}
-	t.writePlanFindings()
+	var more []string
+	if !t.opts.Verbose {
+		more = append(more, "-v")
+	}
+	if code := t.leadingCode(d); code != 0 {
+		more = append(more, "mm2doctor explain "+strings.TrimPrefix(code.String(), "MM2D-"))
+	}
+	parts := []string{"Nothing was written to " + t.plan.To.Alias}
+	if len(more) > 0 {
+		parts = append(parts, "more: "+strings.Join(more, ", "))
+	}
+	if code := t.opts.ExitCode; code != nil {
+		parts = append(parts, fmt.Sprint("exit ", *code))
+	}
+	t.Blank()
+	t.writeSummary("", 0, strings.Join(parts, " "+t.Screen.DotSeparator()+" "))
+}
+
+// leadingCode returns the code of the first Cause, or 0 if the plan has none.
+func (t *printer) leadingCode(d *planSummary) finding.Code {
+	for _, f := range t.planFindings() {
+		if f.Severity == finding.Error {
+			return f.Code
+		}
+	}
+	switch {
+	case len(d.refused) > 0:
+		return d.refused[0].code
+	case d.why != "":
+		return codes.WillBeOverwritten
+	}
+	return 0
 }
 
 func (t *printer) remarksBeforeWrite() []string {
@@ -159,14 +249,6 @@ func (t *printer) writeDetails() error {
 	return nil
 }
 
-func (t *printer) label(word string, style term.Style, x string) {
-	t.writeWrapped(t.labelColumn(word, style), labelWidth, x)
-}
-
-func (t *printer) labelColumn(word string, style term.Style) string {
-	return t.Screen.ApplyStyle(style, term.PadRight(word, labelWidth-1)) + " "
-}
-
 const (
 	maxReasons = 3
 	maxRemarks = 5
@@ -175,54 +257,54 @@ const (
 func (t *printer) writeRefusals(rs []refusalGroup) {
 	for i, r := range rs {
 		if i == maxReasons {
-			t.label("", term.StylePlain, fmt.Sprintf("%s more reasons: -v", finding.FormatCount(len(rs)-i)))
+			t.field("", fmt.Sprintf("%s more reasons: -v", finding.FormatCount(len(rs)-i)))
 			break
 		}
-		t.Blank()
-		t.label("Refused", term.StyleError, fmt.Sprintf("%s (%s)", formatIDs(r.groups), r.code))
-		because := r.because
-		if r.more > 0 {
-			because += fmt.Sprintf(" (-v shows %s more like this)", finding.FormatCount(r.more))
-		}
-		t.label("  Cause", term.StylePlain, because)
-		if r.next != "" {
-			t.label("  Fix", term.StylePlain, r.next)
-		}
+		t.writeCause(fmt.Sprintf("%s refused (%s): %s%s", formatIDs(r.groups), r.code, r.because, moreLikeThis(r.more)), r.next)
 	}
 }
 
-func (t *printer) writePlanFindings() {
+func moreLikeThis(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (-v shows %s more like this)", finding.FormatCount(n))
+}
+
+func (t *printer) planFindings() (found []*finding.Finding) {
 	for i := range t.plan.Findings {
 		if f := &t.plan.Findings[i]; isPlanFinding(t.plan, f) {
-			t.writeFinding(f)
+			found = append(found, f)
 		}
 	}
+	return found
 }
 
 func (t *printer) writeCaveats() {
 	for _, c := range t.plan.Caveats {
 		if next := t.opts.NextCommands; c.Kind == plan.CaveatUnreadRanges && next != nil && next.ReadAll != "" {
-			t.label(caveatLabels[c.Kind], term.StyleWarning, c.Message+". To read them:")
-			t.writeCommands("", next.ReadAll)
+			t.note(c.Message + ". To read them:")
+			t.writeIndentedCommand(next.ReadAll)
 			continue
 		}
-		style := term.StyleWarning
-		if c.Kind == plan.CaveatTransforms { // most transforms are harmless
-			style = term.StylePlain
-		}
-		t.label(caveatLabels[c.Kind], style, c.Text())
+		t.note(caveatLead(t.plan, c.Kind) + c.Text())
 	}
 }
 
+// writeFinding writes an error as a cause, and a warning as a note.
 func (t *printer) writeFinding(f *finding.Finding) {
-	t.Blank()
-	word, style := "Missing", term.StyleError
-	if f.Severity < finding.Error {
-		word, style = "Warning", term.StyleWarning
-	}
-	t.label(word, style, fmt.Sprintf("%s (%s)", f.Cause, f.CodeText))
+	cause := fmt.Sprintf("%s (%s)", f.Cause, f.CodeText)
+	var fixes []string
 	for _, x := range f.Fixes {
-		t.label("  Fix", term.StylePlain, x.Text)
+		fixes = append(fixes, x.Text)
+	}
+	if f.Severity == finding.Error {
+		t.writeCause(t.sentence(cause), fixes...)
+		return
+	}
+	t.note("Warning: " + cause)
+	for _, fix := range fixes {
+		t.field("", t.capitalize(fix))
 	}
 }
 
@@ -249,37 +331,49 @@ func describeProblems(r *plan.Row) string {
 	return strings.Join(out, ", ")
 }
 
-func (t *printer) writeTotals() {
+// writeTotals notes what the rows of the table, which are shown, do not say.
+func (t *printer) writeTotals(shown []groupRow) {
 	p, s, all := t.plan, &t.plan.Summary, planImpact(t.plan)
-	if s.ToCommit+s.AlreadyCorrect > 0 {
-		t.label("Duplicates", term.StyleBold, duplicatesText(p, &all))
-		t.writeSkipped(evidenceOf(p).describeSkipped(p, all.skipped))
-		if others := (labeledCounts{{s.Refused, "refused"}, {s.LeftUnchanged, "left unchanged"}}).String(); others != "" {
-			t.label("", term.StylePlain, "Offsets that these counts leave out: "+strings.TrimPrefix(others, ", "))
-		}
-	}
 	if skipped := skippedByRefused(p); skipped > 0 {
 		move := "failover"
 		if p.Direction == "reverse" {
 			move = "failback"
 		}
-		t.label("Warning", term.StyleError, fmt.Sprintf("a %s now would skip at least %s in the refused partitions%s",
+		t.note(fmt.Sprintf("Warning: a %s now would skip at least %s in the refused partitions%s",
 			move, finding.CountWithNoun(int(skipped), "record"), unlessProcessed(p)))
 	}
+	if s.ToCommit+s.AlreadyCorrect == 0 {
+		return
+	}
+	t.writeSkipped(evidenceOf(p).describeSkipped(p, all.skipped))
+	if t.opts.Verbose || !showsAllDuplicates(p, shown, &all) {
+		t.note("Duplicates: " + duplicatesText(p, &all))
+	}
+	if others := (labeledCounts{{s.Refused, "refused"}, {s.LeftUnchanged, "left unchanged"}}).String(); others != "" {
+		t.note("Offsets that these counts leave out: " + strings.TrimPrefix(others, ", "))
+	}
+}
+
+// showsAllDuplicates reports whether the total of the duplicates would only be the sum of these rows.
+func showsAllDuplicates(p *plan.Plan, rows []groupRow, all *impact) bool {
+	var shown impact
+	for _, row := range rows {
+		shown.merge(row.impact)
+	}
+	mayGrow := p.Summary.Unreplicated > 0 || p.From.Lost
+	return len(rows) > 0 && !mayGrow && all.duplicates.AreCounted() && shown.set == all.set && shown.duplicates.Max == all.duplicates.Max
 }
 
 func (t *printer) writeSkipped(skipped skippedText) {
 	skipped.remarks += absentRecords(t.plan)
-	if len(skipped.conditions) == 0 {
-		t.label("Skipped", term.StyleBold, skipped.String())
+	if len(skipped.conditions) <= 1 {
+		t.note("Skipped: " + skipped.String())
 		return
 	}
-	t.label("Skipped", term.StyleBold, skipped.count+":")
-	for _, condition := range skipped.conditions {
-		t.writeWrapped(strings.Repeat(" ", labelWidth)+"- ", labelWidth+len("- "), condition)
-	}
+	t.note("Skipped: " + skipped.count + ":")
+	t.writeItems(skipped.conditions)
 	if skipped.remarks != "" {
-		t.label("", term.StylePlain, strings.TrimPrefix(skipped.remarks, ". "))
+		t.note(strings.TrimPrefix(skipped.remarks, ". "))
 	}
 }
 
@@ -357,15 +451,14 @@ func laterDuplicates(p *plan.Plan) string {
 
 func (t *printer) writeSteps(steps []step) {
 	switch {
+	case len(steps) == 0:
 	case len(steps) == 1 && steps[0].text == "":
-		t.writeCommands("Next", steps[0].lines[0])
+		t.writeCommand(t.margin(term.LabelNext), term.Margin, steps[0].lines[0])
 	case len(steps) == 1 && len(steps[0].lines) == 0:
-		t.label("Next", term.StyleBold, steps[0].text)
-		for _, answer := range steps[0].answers {
-			t.writeWrapped(strings.Repeat(" ", labelWidth)+"- ", labelWidth+2, answer)
-		}
+		t.field(term.LabelNext, steps[0].text)
+		t.writeItems(steps[0].answers)
 	default:
-		t.writeStepList(t.labelColumn("Next", term.StyleBold), labelWidth, steps)
+		t.writeStepList(t.margin(term.LabelNext), term.Margin, steps)
 	}
 }
 

@@ -93,12 +93,8 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 	t := newPrinter(p, o)
 	all := positionsOf(p)
 	word, style := GrouplessVerdict(p)
-	t.writeHeadline(t.labelColumn(word, style), fmt.Sprintf("%s->%s: %s of %s translated. Nothing was written.",
+	t.writeHeadline(statusWord{word, style}, fmt.Sprintf("%s->%s: %s of %s translated. Nothing was written",
 		p.From.Alias, p.To.Alias, finding.FormatCount(p.Summary.ToCommit), finding.CountWithNoun(len(all), "offset")))
-	for _, f := range p.Findings[:min(len(p.Findings), maxListed)] {
-		t.writeFinding(&f)
-	}
-	t.writeTopicPairs()
 	var reasons groupsByKey[string]
 	for rows := range slices.Chunk(all, term.MaxTableRows) {
 		tab := term.Table{Columns: []term.Column{{Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true}, {Title: "offset", IsNumeric: true},
@@ -118,10 +114,18 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 			return err
 		}
 	}
-	if p.Summary.ToCommit > 0 {
-		t.Blank()
-		t.writeWrapped("", 0, "Skipped: "+evidenceOf(p).describeSkipped(p, planImpact(p).skipped).String()+absentRecords(p)+".")
+	t.beginActions()
+	findings := slices.Clone(p.Findings[:min(len(p.Findings), maxListed)])
+	slices.SortStableFunc(findings, func(a, b finding.Finding) int { return cmp.Compare(b.Severity, a.Severity) })
+	for i := range findings {
+		t.writeFinding(&findings[i])
 	}
-	t.section("Details:", append(reasons.lines(), p.Groups[0].Remarks...))
+	if p.Summary.ToCommit > 0 {
+		t.writeSkipped(evidenceOf(p).describeSkipped(p, planImpact(p).skipped))
+	}
+	for _, remark := range append(reasons.lines(), p.Groups[0].Remarks...) {
+		t.note(remark)
+	}
+	t.writeTopicPairs()
 	return t.flush(w)
 }

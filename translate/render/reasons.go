@@ -34,6 +34,13 @@ func (x *groupsByKey[K]) lines() (out []string) {
 	return out
 }
 
+func (x *groupsByKey[K]) idsOf(keys []K) (ids []string) {
+	for _, key := range keys {
+		ids = append(ids, x.ids[key]...)
+	}
+	return ids
+}
+
 // reason explains why offsets were not written. action is the label of the group's apply.State, or empty if the plan itself refused them.
 type reason struct {
 	code                  finding.Code
@@ -89,6 +96,13 @@ func (t *printer) writeReasons(title string, x *groupsByKey[reason]) {
 	}
 	t.Blank()
 	t.Line(title)
+	for _, rs := range batchReasons(x) {
+		t.writeReason(rs, x)
+	}
+}
+
+// batchReasons joins the reasons that have the same code and action if there are many, and leaves the others single.
+func batchReasons(x *groupsByKey[reason]) (batches [][]reason) {
 	var causes []reason
 	alike := map[reason][]reason{}
 	for _, r := range x.order {
@@ -98,33 +112,23 @@ func (t *printer) writeReasons(title string, x *groupsByKey[reason]) {
 		}
 	}
 	for _, cause := range causes {
-		rs := alike[cause]
-		if len(rs) > maxReasons {
-			t.writeReason(rs, x)
-			continue
-		}
-		for i := range rs {
-			t.writeReason(rs[i:i+1], x)
+		if rs := alike[cause]; len(rs) > maxReasons {
+			batches = append(batches, rs)
+		} else {
+			batches = slices.AppendSeq(batches, slices.Chunk(rs, 1))
 		}
 	}
+	return batches
 }
 
-// writeReason writes several refusals or failures with the same finding code as one entry. Without Verbose, only the first cause is shown.
+// writeReason writes several refusals with the same finding code as one entry.
 func (t *printer) writeReason(rs []reason, x *groupsByKey[reason]) {
-	var ids []string
-	for _, r := range rs {
-		ids = append(ids, x.ids[r]...)
-	}
-	what := strings.TrimSpace(rs[0].action + "  " + rs[0].code.String() + " " + slug(rs[0].code))
-	mark, names := "  "+t.Screen.RenderSymbol(term.SymbolError)+" ", t.clean(formatIDs(ids))
+	what := strings.TrimSpace(rs[0].code.String() + " " + slug(rs[0].code))
+	mark, names := "  "+t.Screen.RenderSymbol(term.SymbolError)+" ", t.clean(formatIDs(x.idsOf(rs)))
 	if indent := t.Screen.SymbolWidth() + 3; indent+term.DisplayWidth(names+"  "+what) > t.Screen.TextWidth() {
 		t.HangingIndent(mark, indent, names+": "+what)
 	} else {
 		t.Line(mark + t.Screen.ApplyStyle(term.StyleBold, names) + "  " + what)
-	}
-	if !t.opts.Verbose && len(rs) > 1 {
-		rs = []reason{{because: fmt.Sprintf("%s (-v shows %s more like "+
-			"this)", rs[0].because, finding.FormatCount(len(rs)-1)), next: rs[0].next}}
 	}
 	for i, r := range rs {
 		if len(rs) > 1 {

@@ -22,6 +22,8 @@ type planSummary struct {
 	refused []refusalGroup
 	steps   []step
 	why     string // why a running MirrorMaker 2 would overwrite the offsets, if it would
+	// saysOverwritten is set if text says that they would be overwritten.
+	saysOverwritten bool
 }
 
 // refusalGroup merges all refusals with the same finding code. because and next are the cause and the fix of the first.
@@ -39,6 +41,8 @@ type step struct {
 	text      string
 	lines     []string
 	isCommand bool // otherwise the lines are settings
+	isGuarded bool // the command is safe only with its checks, which nobody would type
+	savesPlan bool
 	// answers say what to do in each case, if text is a question. Such a step is the only one.
 	answers []string
 }
@@ -63,11 +67,12 @@ func mm2Step(s finding.FixStep, withGuards bool) step {
 	if command == "" {
 		return step{text: text, lines: s.Change()}
 	}
+	isGuarded := s.Destructive && s.PlainCommand() == ""
 	var lines []string
 	for _, line := range s.Change() {
 		lines = append(lines, "# "+strings.TrimPrefix(line, "# "))
 	}
-	return step{text: text, lines: append(lines, strings.Split(command, "\n")...), isCommand: true}
+	return step{text: text, lines: append(lines, strings.Split(command, "\n")...), isCommand: true, isGuarded: isGuarded}
 }
 
 // NextCommands holds the follow-up commands to suggest for a plan. A field is empty if there is no such command.
@@ -102,7 +107,7 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 			d.status, d.style, d.text = "PARTIAL", term.StyleWarning, fmt.Sprintf("%s on %s; no others can be set", keptSentence(p), p.To.Alias)
 		}
 	case s.ToCommit == 0 && willBeOverwritten(p):
-		d.status, d.style = "PARTIAL", term.StyleError
+		d.status, d.style, d.saysOverwritten = "PARTIAL", term.StyleError, true
 		d.text = fmt.Sprintf("%s on %s, but MirrorMaker 2 would undo that", keptSentence(p), p.To.Alias)
 	case s.ToCommit == 0 && s.AlreadyCorrect > 0 && len(running) == 0:
 		d.status, d.style, d.text = "DONE", term.StyleSuccess, fmt.Sprintf("%s on %s. Nothing to do", keptSentence(p), p.To.Alias)
@@ -125,7 +130,7 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 			finding.FormatCount(len(active)), finding.CountWithNoun(s.Groups, "group"), p.From.Alias)
 		d.active = formatIDs(active)
 	case willBeOverwritten(p):
-		d.status, d.style = "PLAN", term.StyleError
+		d.status, d.style, d.saysOverwritten = "PLAN", term.StyleError, true
 		d.text = fmt.Sprintf("%s to set on %s%s, but MirrorMaker 2 would undo that", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias, labeledCounts{{s.Refused, "refused"}})
 	case s.Refused > 0:
 		d.status, d.style = "PLAN", term.StyleWarning
@@ -235,7 +240,7 @@ func nextSteps(p *plan.Plan, running []string, next *NextCommands) (steps []step
 		return steps, h.Reason
 	}
 	if p.MustBeSavedFirst() && next.SavePlan != "" {
-		steps = append(steps, newStep("save the plan:", next.SavePlan))
+		steps = append(steps, step{text: "save the plan:", lines: []string{next.SavePlan}, isCommand: true, savesPlan: true})
 	}
 	needsGuards := finding.Fix{Steps: h.Steps}.NeedsScript()
 	for _, s := range h.Steps {
@@ -244,6 +249,9 @@ func nextSteps(p *plan.Plan, running []string, next *NextCommands) (steps []step
 			steps = append(steps, newStep("apply the plan:", apply))
 		case string(plan.ApplySavedPlan):
 			steps = append(steps, newStep("apply the saved plan within 60 minutes:", next.ApplySaved))
+			if p.From.Lost { // the later steps start MirrorMaker 2, which has to stay stopped after a failover
+				return steps, h.Reason
+			}
 		default:
 			steps = append(steps, mm2Step(s, needsGuards))
 		}

@@ -27,6 +27,7 @@ type Options struct {
 	IsSourceLost   bool          // the plan is applied without its source, even if it was made with it
 	RewindCommand  string        // NextCommands.Rewind, for the outcome of AppliedPlan
 	VerifyCommand  string        // checks the offsets after a write; empty for none
+	ExitCode       *int          // for the last line of a plan that is only shown; nil for none
 
 	// AppliedPlan is the plan of an outcome. It may be nil.
 	AppliedPlan *plan.Plan
@@ -145,6 +146,7 @@ type printer struct {
 	opts      Options
 	verdict   string // the headline, kept to repeat it after long output
 	actionsAt int    // where the actions begin in the buffer; 0 if there are none
+	lastLabel term.Label
 }
 
 func newPrinter(p *plan.Plan, o Options) *printer {
@@ -154,8 +156,8 @@ func newPrinter(p *plan.Plan, o Options) *printer {
 }
 
 // writeHeadline must be called first.
-func (t *printer) writeHeadline(head, text string) {
-	t.writeSummary(head, labelWidth, text)
+func (t *printer) writeHeadline(verdict statusWord, text string) {
+	t.writeSummary(t.Screen.ApplyStyle(verdict.style, term.PadRight(verdict.word, term.Margin)), term.Margin, text)
 	t.verdict = t.String()
 }
 
@@ -172,22 +174,16 @@ func (t *printer) writeCommand(head string, headWidth int, command string) {
 	t.Write(wide.Bytes())
 }
 
-func (t *printer) writeCommands(label string, commands ...string) {
-	for _, command := range commands {
-		t.writeCommand(t.labelColumn(label, term.StyleBold), labelWidth, command)
-	}
-}
-
 // beginActions starts the last part of the screen, which says what to do.
 func (t *printer) beginActions() {
 	t.Blank()
 	t.actionsAt = t.Len()
 }
 
-// flush repeats a verdict that has scrolled out of view, above the actions.
+// flush repeats a verdict that the details of Verbose have pushed out of view, above the actions.
 func (t *printer) flush(w io.Writer) error {
 	text := t.String()
-	if strings.Count(strings.TrimRight(text, "\n"), "\n") >= term.StandardRows {
+	if t.opts.Verbose && strings.Count(strings.TrimRight(text, "\n"), "\n") >= term.StandardRows {
 		at := cmp.Or(t.actionsAt, len(text))
 		text = strings.TrimRight(text[:at], "\n") + "\n\n" + t.verdict + text[at:]
 	}

@@ -71,14 +71,11 @@ func (v *VerificationWithPlan) areAllPastPlan() bool {
 func WriteVerificationText(w io.Writer, v *VerificationWithPlan, o Options) error {
 	t := newPrinter(v.SourcePlan, o)
 	word, style, text := v.headline()
-	t.writeHeadline(t.labelColumn(word, style), text)
+	t.writeHeadline(statusWord{word, style}, text)
 	if r := v.Refusal; r != nil {
-		t.label("  Cause", term.StylePlain, r.Reason)
-		if r.Fix != "" {
-			t.label("  Fix", term.StylePlain, r.Fix)
-		}
+		t.writeCause(r.Reason, r.Fix)
 	} else if isToldByHeadline := word == "DONE" && v.Summary.NotSet == 0; !isToldByHeadline || o.Verbose {
-		t.label("", term.StylePlain, VerificationSummaryLine(v.Verification))
+		t.field("", VerificationSummaryLine(v.Verification))
 	}
 	if err := t.writeVerdictTable(v); err != nil {
 		return err
@@ -94,15 +91,14 @@ func WriteVerificationText(w io.Writer, v *VerificationWithPlan, o Options) erro
 func (t *printer) writeNeverSet(v *VerificationWithPlan) {
 	rs := groupRefusals(v.SourcePlan)
 	for _, r := range rs {
-		t.Blank()
-		t.label("Never set", term.StyleError, formatNeverSet(v.SourcePlan, &r))
-		t.label("  Cause", term.StylePlain, fmt.Sprintf("%s (%s)", r.because, r.code))
-		if r.next != "" {
-			t.label("  Fix", term.StylePlain, r.next)
-		}
+		t.writeCause(fmt.Sprintf("%s never set (%s): %s", formatNeverSet(v.SourcePlan, &r), r.code, r.because), r.next)
 	}
 	if len(rs) > 0 && v.SetRefusedCommand != "" {
-		t.writeCommands("", v.SetRefusedCommand)
+		label := term.LabelNext
+		if t.lastLabel == label {
+			label = ""
+		}
+		t.writeOffer(label, "Once that is fixed:", v.SetRefusedCommand)
 	}
 }
 
@@ -120,7 +116,7 @@ func formatNeverSet(p *plan.Plan, r *refusalGroup) string {
 }
 
 func (t *printer) writeVerdictTable(v *VerificationWithPlan) error {
-	tab := term.Table{MaxRows: t.rowLimit(maxRows), MoreHint: t.moreHint(), Columns: []term.Column{
+	tab := term.Table{Indent: tableIndent, MaxRows: t.rowLimit(maxRows), MoreHint: t.moreHint(), Columns: []term.Column{
 		{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
 		{Title: "planned", IsNumeric: true}, {Title: "found", IsNumeric: true}, {Title: "result"}}}
 	why := map[string]bool{}
@@ -154,11 +150,14 @@ func (t *printer) writeVerdictTable(v *VerificationWithPlan) error {
 	if err := tab.Render(&t.Buffer, t.Screen); err != nil {
 		return err
 	}
-	if len(reasons) > 0 {
-		t.Blank()
+	label := term.LabelCause
+	if word, _, _ := v.headline(); word == "DONE" {
+		label = term.LabelNote
 	}
+	t.Blank()
 	for _, r := range t.firstLines(reasons) {
-		t.writeWrapped("", 0, r)
+		t.field(label, r)
+		label = ""
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 )
 
 func (o *translateOptions) renderOptions(m *planning.Result, screen term.Screen) render.Options {
-	return render.Options{Screen: screen, Verbose: o.Verbose, NextCommands: o.nextCommands(m.Plan, m.Session.IsLive())}
+	return render.Options{Screen: screen, Verbose: o.Verbose, NextCommands: o.nextCommands(m.Plan, m.Session.IsLive()), ExitCode: new(planExitCode(m.Plan))}
 }
 
 // nextCommands returns the commands to suggest after a plan. A plan built from a snapshot can be applied only via its --plan-out file.
