@@ -343,7 +343,8 @@ func TestIgnoredSettingsShareOneEntry(t *testing.T) {
 			t.Fatal(err)
 		}
 		isMissing := func(text string) bool { return !strings.Contains(b.String(), text) }
-		if strings.Count(b.String(), "  cause ")+strings.Count(b.String(), "\nCause ") != len(causes) || slices.ContainsFunc(causes, isMissing) || isMissing("3 warnings") {
+		label := map[bool]string{false: "\nCause ", true: "  cause "}[verbose]
+		if strings.Count(b.String(), label) != len(causes) || slices.ContainsFunc(causes, isMissing) || isMissing("3 warnings") {
 			t.Errorf("want %q and 3 warnings:\n%s", causes, &b)
 		}
 	}

@@ -107,7 +107,7 @@ func (t *printer) writePlanSteps(d *planSummary) {
 	}
 	if why := d.why; why != "" {
 		if !d.saysOverwritten {
-			why = "a running MirrorMaker 2 would overwrite these offsets: " + why
+			why = "A running MirrorMaker 2 would overwrite these offsets: " + why
 		}
 		t.field(term.LabelCause, t.sentence(fmt.Sprintf("%s (%s)", why, codes.WillBeOverwritten)))
 	}

@@ -106,7 +106,8 @@ func TestCheckRunFormats(t *testing.T) {
 		}
 	}
 	_, out, _ := runStubCheck(t, "conf/mm2.properties")
-	if !strings.Contains(out, "conf/mm2.properties:2:1: error MM2D-301 group-offset-sync-disabled\n     2 | a.enabled = false\n       | ^^^^^^^^^\n") || !strings.HasSuffix(out, "1 info in 1 file; -v shows info; --fix can fix 1 | more: mm2doctor explain 301 | exit 1\n") {
+	if !strings.Contains(out, "conf/mm2.properties:2:1: error MM2D-301 group-offset-sync-disabled\n     2 | a.enabled = false\n       | ^^^^^^^^^\n") ||
+		!strings.HasSuffix(out, "1 info in 1 file; -v shows info; --fix can fix 1 | more: mm2doctor explain 301 | exit 1\n") {
 		t.Error(out)
 	}
 	abs, err := filepath.Abs("conf/mm2.properties")
