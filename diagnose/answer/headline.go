@@ -34,8 +34,8 @@ func (a *Answer) plainHeadline(f *finding.Finding) string {
 	if text, isComplete := fill(wordings[f.Code].headline, objects); isComplete && f.Title == "" {
 		return text
 	}
-	text := lowerFirstWord(Title(f))
-	if rest, isComplete := fill(": {group}", objects); isComplete && a.RowOf(f) == nil {
+	text, namesObject := lowerFirstWord(Title(f)), placeholder.MatchString(f.Title)
+	if rest, isComplete := fill(": {group}", objects); isComplete && !namesObject && a.RowOf(f) == nil {
 		text += rest
 	}
 	return text
@@ -43,10 +43,13 @@ func (a *Answer) plainHeadline(f *finding.Finding) string {
 
 // Title returns the title of the finding or its code, or the words of its slug if the code is unknown.
 func Title(f *finding.Finding) string {
-	if entry := finding.LookupCode(f.Code); entry != nil {
-		return cmp.Or(f.Title, entry.Title)
+	if title, isComplete := fill(f.Title, objectsOf(f)); isComplete {
+		return title
 	}
-	return cmp.Or(f.Title, strings.ReplaceAll(string(f.Slug), "-", " "))
+	if entry := finding.LookupCode(f.Code); entry != nil {
+		return entry.Title
+	}
+	return strings.ReplaceAll(string(f.Slug), "-", " ")
 }
 
 // Label returns why a group has its outcome in a few words, for a table.

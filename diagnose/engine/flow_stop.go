@@ -132,3 +132,22 @@ func (e *engine) coverGroupsByStops(groups []finding.GroupOutcome) {
 		}
 	}
 }
+
+// doubtChains withdraws the good marks of the links that a suspected stop would keep from being renewed.
+func (e *engine) doubtChains(chains []finding.Chain) {
+	for i := range chains {
+		c, stop := &chains[i], e.stops[chains[i].Flow]
+		if stop.suspected == nil || !stop.suspected.CoversFlow || !stop.atHome[c.Group] {
+			continue
+		}
+		links := []*finding.Link{&c.OffsetSync, &c.Checkpoint, &c.TargetCommit}
+		for _, link := range links[firstLinkOfJob[stop.suspected.Holdup]:] {
+			if link.State == finding.LinkOK {
+				link.State = finding.LinkUnknown
+			}
+		}
+	}
+}
+
+// firstLinkOfJob has no entry for the jobs on which all three links depend.
+var firstLinkOfJob = map[finding.Holdup]int{finding.HoldupCheckpoints: 1, finding.HoldupCommits: 2}

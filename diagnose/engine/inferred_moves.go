@@ -18,7 +18,7 @@ func nameInferredMoves(r *finding.Report) {
 			skipped.Add(g.SkippedIfTest)
 		}
 	}
-	if len(groups) == 0 {
+	if skipped.IsZeroCount() {
 		return
 	}
 	if !skipped.IsExact() {

@@ -3,7 +3,6 @@ package engine
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
@@ -69,11 +68,7 @@ func noteOtherSubjects(f *finding.Finding, merged []*candidate) {
 		noun, name = "topic", f.Subject.Topic
 	}
 	more := finding.CountWithNoun(len(subjects), "more "+noun)
-	if strings.HasPrefix(f.Cause, name+" ") {
-		f.Cause += ". The same holds for " + more
-	} else {
-		f.Cause = fmt.Sprintf("for %s (%s with the same cause): %s", name, more, f.Cause)
-	}
+	f.Cause += fmt.Sprintf(". What holds for %s holds for %s", name, more)
 	if fixesAllGroups(merged[0]) {
 		return
 	}

@@ -67,7 +67,10 @@ func suspectStop(f *flow.Flow, rows []assessedPartition) *suspicion {
 // earliestSuspicion returns the earliest suspected stop of any flow, or nil.
 func (e *engine) earliestSuspicion() (first *suspicion) {
 	for _, f := range e.model.Flows {
-		x := e.stops[f.Name()].suspected
+		x, known := e.stops[f.Name()].suspected, e.stops[f.Name()].known
+		if known != nil && known.finding.Code == codes.SourceConnectorNotWorking { // it explains every wait
+			continue
+		}
 		if x != nil && (first == nil || slices.Index(finding.Stops, x.Holdup) < slices.Index(finding.Stops, first.Holdup)) {
 			first = x
 		}

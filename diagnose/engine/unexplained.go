@@ -57,7 +57,7 @@ func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *fi
 		Observed: finding.NamedValues{{Name: "U", Value: sourceOffset},
 			flow.TargetOffsetEvidence(t, st == snapshot.Known),
 			{Name: "position in the copy", Value: "between " + offsetbounds.Of(partition, sourceOffset).String()}},
-		Cause: fmt.Sprintf("in one partition, the group %s. No known cause explains this%s",
+		Cause: fmt.Sprintf("in %s-%d, the group %s. No known cause explains this%s", row.Topic, row.Partition,
 			outcome.Describe(row), walk.Needs(partition, steps.WriteSyncs, steps.ListGroups, steps.WriteCheckpoints).Summary()),
 		Consequence:     "This group would not resume correctly after a failover now.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, partition.Group), repair.DescribeGroupCommand(f.Dst, partition.Group), repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f)},
@@ -81,8 +81,7 @@ type unexplainedOutcome struct{ finding *finding.Finding }
 func (p unexplainedOutcome) Finding() *finding.Finding { return p.finding }
 
 func (unexplainedOutcome) Fixes(m check.MergedFinding) []repair.Fix {
-	text := "Set the exact offset with mm2doctor translate while the group is empty on " +
-		m.Flow.Target + ". Capture a snapshot first, so that the cause can be found later."
+	text := "Set exact offsets while the group is empty on " + m.Flow.Target + "."
 	review := repair.ManualStep{
 		Text:    "review the plan; nothing is written",
 		Command: repair.TranslateCommand(m.Flow, "--group", m.FirstGroupPartition().Group),

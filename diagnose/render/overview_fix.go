@@ -42,7 +42,7 @@ func (p *printer) sayFixes(s *statements, f *finding.Finding) {
 func (p *printer) sayLeadingFix(s *statements, x *finding.Fix) {
 	text := x.TextWithout(x.Parts.Alternative)
 	switch rest, hasParaphrase := strings.CutPrefix(text, x.Parts.Paraphrase); {
-	case len(x.Steps) == 0:
+	case len(x.Steps) == 0, p.isSaidWithoutSteps(x):
 		s.say(term.LabelFix, p.prose(text))
 	case hasParaphrase && x.Parts.Paraphrase != "":
 		s.add(statement{label: term.LabelFix, steps: x})
@@ -57,6 +57,15 @@ func (p *printer) sayLeadingFix(s *statements, x *finding.Fix) {
 	default:
 		s.add(statement{label: term.LabelFix, command: p.opts.SameInputCommand + " " + scriptFlag + "   # as a script"})
 	}
+}
+
+// isSaidWithoutSteps reports whether the only step of a fix adds nothing to its text and to the verification.
+func (p *printer) isSaidWithoutSteps(x *finding.Fix) bool {
+	if len(x.Steps) != 1 || x.Text == "" || p.showsAllCommands {
+		return false
+	}
+	step := x.Steps[0]
+	return step.IsVerification && p.opts.RerunCommand != "" || p.listSteps(x, withPlainCommands)[0].hasOnlyTitle() && !step.Destructive && step.Command == ""
 }
 
 // maxPlainCommands is the number of commands that are still easier to paste than to run as a script.

@@ -78,7 +78,7 @@ func (p *printer) describeWaysToOtherRows() (notes []string) {
 	}) {
 		notes = append(notes, "If a failover needs what is excluded, --group NAME shows the fix.")
 	}
-	if hasHeadline && has(func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }) {
+	if hasHeadline && p.report.Summary.Verdict != finding.VerdictBroken && has(func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }) {
 		notes = append(notes, "Do not fail over while a group has no offset yet.")
 	}
 	if lead != nil && len(lead.Fixes) > 0 && p.recordsCommand() != "" {

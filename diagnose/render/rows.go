@@ -37,7 +37,11 @@ func (p *printer) rowTables() (tables []rowTable) {
 		table := rowTable{Title: afterFailover}
 		hasSeveralFlows := slices.ContainsFunc(rows, func(row answer.Row) bool { return row.Flow != rows[0].Flow })
 		for i := range rows {
-			table.Rows = append(table.Rows, p.rowView(&rows[i], hasSeveralFlows))
+			namesFlow := hasSeveralFlows
+			if lead := p.answer.Lead; lead != nil && lead.Flow != "" { // the headline names that one
+				namesFlow = rows[i].Flow != lead.Flow
+			}
+			table.Rows = append(table.Rows, p.rowView(&rows[i], namesFlow))
 		}
 		if p.answer.Lead != nil || p.answer.Stop != nil {
 			table.Rows = mergeFineRows(table.Rows)
@@ -79,7 +83,7 @@ var effectTexts = map[answer.Effect]string{
 	answer.LacksRecords:      "lacks records",
 	answer.NoOffset:          "no usable offset",
 	answer.NoOffsetYet:       "no offset yet",
-	answer.NotSynced:         "stale or no offset",
+	answer.NotSynced:         "offsets not synced",
 	answer.Undecided:         "unknown",
 	answer.HasMoved:          "has moved",
 	answer.IsReset:           "auto.offset.reset",

@@ -52,6 +52,9 @@ func (p *printer) listSteps(x *finding.Fix, form stepForm) (list []listedStep) {
 	for i := range x.Steps {
 		st := &x.Steps[i]
 		s := listedStep{first: i + 1, last: i + 1, title: p.stepTitle(st), warning: p.prose(st.Warning), change: st.Change(), source: st}
+		if st.Place != "" && len(s.change) > 0 && form != withFullCommands {
+			s.title = "set " + p.prose(st.Place) + ":"
+		}
 		switch form {
 		case withPlainCommands:
 			s.command = st.PlainCommand()

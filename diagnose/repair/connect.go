@@ -78,6 +78,7 @@ func (d connect) setOnConnector(changes []settingChange) finding.FixStep {
 	patch, undoPatch := configPatches(changes)
 	instruction := finding.FixStep{
 		Text:       "set " + settingNames(changes) + " of the connector " + d.ConnectorName(first.connector),
+		Place:      "in the connector " + d.ConnectorName(first.connector),
 		File:       fileOf(d.Flow, first.connector),
 		Properties: newValues(changes),
 		Interrupts: []string{"the connector for a moment"},
@@ -87,6 +88,7 @@ func (d connect) setOnConnector(changes []settingChange) finding.FixStep {
 	}
 	if instruction.File != "" {
 		instruction.Text += "; edit its file yourself"
+		instruction.Place += ", and in its file"
 		instruction.Unedited = instruction.File
 	}
 	if canUndo(changes) {

@@ -41,6 +41,8 @@ func (d dedicated) set(changes []settingChange) action {
 	}
 	if edits[0].name == keyEnabled && edits[0].value == "false" {
 		edit.Text = "disable " + d.Name()
+	} else if edit.File != "" && edits[0].connector != flow.WorkerComponent {
+		edit.Place = "in " + edit.File
 	}
 	prefix := d.Name()
 	if edits[0].connector == flow.WorkerComponent {

@@ -31,17 +31,14 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 			groups = append(groups, "--group", flow.QuotePattern(group))
 		}
 		words := []string{TranslateCommand(f, groups...)}
-		if topics := distinct(batch, topicOfRow); !isRewind || !areAllTopicsOf(f, distinct(batch, groupOfRow), topics) {
+		if topics := distinct(batch, topicOfRow); !areAllTopicsOf(f, distinct(batch, groupOfRow), topics) {
 			for _, topic := range topics {
 				words = append(words, "--topic", finding.ShellQuote(flow.QuotePattern(topic)))
 			}
 		}
 		commands = append(commands, strings.Join(append(words, flags...), " "))
 	}
-	apply := "apply the plan; to confirm, type the target's alias or pass --yes"
-	if isRewind {
-		apply = "check the plan that this shows, and confirm it"
-	}
+	apply := "set the offsets; the command shows its plan, and asks"
 	running := slices.DeleteFunc(distinct(rows, groupOfRow), func(group string) bool { return !f.Src.GroupHasMembers(group) })
 	if len(running) > 0 { // a plan is refused if a group commits on the source before the write
 		apply = fmt.Sprintf("apply the plan while the consumers of %s are stopped on %s, then start them again",
@@ -55,17 +52,13 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 		OnGroups(change, f.Target, distinct(rows, groupOfRow)...),
 		OnGroups(gate.Stop, f.Source, running...),
 		OnGroups(gate.Start, f.Source, running...))
-	write := ManualStep{
+	return []Step{ManualStep{
 		Text:             apply,
 		Command:          strings.Join(commands, " --apply &&\n") + " --apply",
 		Undo:             "run mm2doctor translate rollback with the journal named in the output",
 		SetsExactOffsets: true,
 		Effects:          effects,
-	}
-	if isRewind {
-		return []Step{write}
-	}
-	return []Step{ManualStep{Text: "review the plan; nothing is written", Command: strings.Join(commands, " &&\n")}, write}
+	}}
 }
 
 // areAllTopicsOf reports whether the groups have no offset in any other topic, on either cluster, so that --topic would change nothing.

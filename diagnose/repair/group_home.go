@@ -28,8 +28,9 @@ func WithHomeFirst(rows []flow.GroupPartition, fixes []Fix) []Fix {
 func SettleHomeFix(f *flow.Flow, group string) Fix {
 	r := residence.Of(f, group)
 	fix := Fix{Mode: mm2.ModeKafka, Steps: []Step{ManualStep{
-		Text:    "diagnose again, for the advice that follows from that home",
-		Command: MM2DoctorCommand("diagnose", MM2DoctorFlowArgs(f), SelectionFlags(f.Model.Snap.Scope)),
+		IsVerification: true,
+		Text:           "diagnose again, for the advice that follows from that home",
+		Command:        MM2DoctorCommand("diagnose", MM2DoctorFlowArgs(f), SelectionFlags(f.Model.Snap.Scope)),
 	}}}
 	home := cmp.Or(r.Assigned.Home.Alias(f), "both clusters")
 	switch {

@@ -171,6 +171,11 @@ func MM2Fix(text string, wait int64, steps ...Step) []Fix {
 	return []Fix{{Text: text, WaitMs: wait, Steps: steps}}
 }
 
+// StepsFix is MM2Fix for a text that says no more than the steps do, so that a screen shows only those.
+func StepsFix(text string, wait int64, steps ...Step) []Fix {
+	return []Fix{{Text: text, WaitMs: wait, Steps: steps, Parts: finding.FixTextParts{Paraphrase: text}}}
+}
+
 // KafkaFix returns a single fix that acts on brokers, topics or groups. wait is the time in ms until it takes effect.
 func KafkaFix(text string, wait int64, steps ...Step) []Fix {
 	return []Fix{{Mode: mm2.ModeKafka, Text: text, WaitMs: wait, Steps: steps}}

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -98,7 +99,7 @@ func (l *Log) verdictChanges(r *finding.Report) []Event {
 	}
 	message := r.Summary.Text
 	if len(r.Findings) > 0 && r.Findings[0].Slug == slugs.ClusterPartlyDown {
-		message = r.Findings[0].Title + ". " + r.Findings[0].Consequence
+		message = answer.Title(&r.Findings[0]) + ". " + r.Findings[0].Consequence
 	} else if len(r.Findings) > 0 && (message == "" || r.Summary.Verdict == finding.VerdictBroken) {
 		title := finding.LookupCode(r.Findings[0].Code).Title
 		switch {
@@ -142,7 +143,7 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 		}
 		message := f.Cause
 		if f.Slug == slugs.ClusterPartlyDown {
-			message = f.Title + "; " + message
+			message = answer.Title(&f) + "; " + message
 		}
 		if len(f.Fixes) > 0 {
 			message = strings.TrimSuffix(message, ".") + ". Fix: " + f.Fixes[0].Text

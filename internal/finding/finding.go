@@ -123,7 +123,8 @@ type Finding struct {
 	// ComesFirst is set if the other findings follow from this one, or their fixes must wait for it.
 	ComesFirst bool `json:"-"`
 
-	// Title replaces the title of the code in the headline, where the finding knows more than that title says.
+	// Title replaces the title of the code in the headline, where the finding knows more than that title says. It may
+	// have placeholders such as {group}, which package answer fills.
 	Title string `json:"-"`
 	// IfUnexplained is appended to Cause unless the ranking finds an explanation, such as ". Ruled out: ACLs".
 	IfUnexplained string `json:"-"`

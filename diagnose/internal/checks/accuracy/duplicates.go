@@ -73,8 +73,8 @@ func (p manyDuplicates) areManyButNormal() bool {
 
 var titlesOfExcess = map[outcome.Excess]string{
 	outcome.NoExcess: "A failover would cause the duplicates that are normal with MirrorMaker 2",
-	outcome.Frozen:   "A running group's offset on the target is frozen",
-	outcome.Coarse:   "The target offset is further behind than the group's lag explains",
+	outcome.Frozen:   "The offset of {group} on {target} is frozen",
+	outcome.Coarse:   "The offset of {group} on {target} is too far behind",
 }
 
 func (p manyDuplicates) Finding() *finding.Finding {

@@ -207,7 +207,7 @@ func shortenIntervalsFix(f *flow.Flow) []repair.Fix {
 		return nil
 	}
 	text := "Shorten the intervals" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), step)
+	return repair.StepsFix(text, repair.RestartToFirstCommitMs(f), step)
 }
 
 func followFix(f *flow.Flow) repair.Fix {

@@ -81,10 +81,10 @@ func (p wrongExtrapolation) Finding() *finding.Finding {
 	f, c := p.row.Flow, p.checkpoint
 	distance := c.Upstream - p.base.Upstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("MirrorMaker 2 translated source offset %d to %d, but %s. It extrapolated from an offset "+
+		Cause: fmt.Sprintf("MirrorMaker 2 translated source offset %d of %s-%d to %d, but %s. It extrapolated from an offset "+
 			"sync at source offset %d, which is %s offsets earlier. Compaction or transactions can make such an "+
 			"estimate too high",
-			c.Upstream, c.Downstream, p.limit, p.base.Upstream, finding.FormatCount(distance)),
+			c.Upstream, p.row.Topic, p.row.Part, c.Downstream, p.limit, p.base.Upstream, finding.FormatCount(distance)),
 		Consequence: "After a failover, the group skips records, or its offset is past the end of the partition " +
 			"(negative lag).",
 		Bugs: []string{"KAFKA-12468"},

@@ -73,8 +73,9 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval,
 		flow.DefaultCheckpointIntervalSeconds)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group's checkpoint has stayed at %d for %s, although checkpoints are due every %d s. "+
+		Cause: fmt.Sprintf("the checkpoint of %s for %s-%d has stayed at %d for %s, although checkpoints are due every %d s. "+
 			"An offset sync written %s ago translates the group's source offset %d to target offset %d",
+			p.row.Group, p.row.Topic, p.row.Part,
 			p.checkpoint.Downstream, finding.FormatAge(max(f.MsSincePreviousSnapshot(), f.Model.SnapshotEndMs-p.checkpoint.Time)), interval,
 			finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time), p.sourceOffsetBefore, p.translated),
 		Consequence: fmt.Sprintf("The group's offset on %s is stuck %s offsets behind, so a failover would "+

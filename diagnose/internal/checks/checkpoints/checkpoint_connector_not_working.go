@@ -97,6 +97,9 @@ func connectorFinding(f *flow.Flow, slug finding.Slug) *finding.Finding {
 		Consequence: "No checkpoints are written and no group offsets are committed on " + f.Target + ".",
 	}
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.CheckpointConnectorStatusCommand(f))
+	if slug == slugs.CheckpointConnectorMissing {
+		fd.Title = "The flow has no checkpoint connector"
+	}
 	if isSwitchedOff := slug == slugs.CheckpointConnectorMissing || slug == slugs.CheckpointsDisabled; isSwitchedOff && residence.HasNoCommits(f) {
 		fd.Severity = finding.Warning
 		fd.Consequence = "No group has committed an offset on " + f.Source + " yet. One that does will get none on " + f.Target + "."
@@ -113,6 +116,7 @@ type disabledCheckpoints struct {
 func (p disabledCheckpoints) Finding() *finding.Finding {
 	f, setting := p.flow, p.setting
 	fd := connectorFinding(f, slugs.CheckpointsDisabled)
+	fd.Title = "Checkpoints are switched off"
 	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = setting.File, setting.Line, setting.Key
 	fd.Cause = fmt.Sprintf("emit.checkpoints.enabled is false (%s)", flow.ConfigOrigin(setting))
 	fd.AddEvidence(mm2.KeyEmitCheckpointsEnabled, setting.Value)
@@ -192,9 +196,12 @@ func (p downConnector) Finding() *finding.Finding {
 	fd := connectorFinding(f, slugs.CheckpointConnectorFailed)
 	fd.Cause = p.reason
 	fd.Observed = f.TaskStateEvidence(flow.CheckpointConnectorClass)
-	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) == snapshot.Paused {
-		fd.Consequence = "No new checkpoints are written. A paused task still commits its existing checkpoints from " +
-			"a separate thread, so group offsets on " + f.Target + " stay at those checkpoints."
+	state := activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass)
+	if state != "" {
+		fd.Title = "The {connector} {is|are} " + strings.ToLower(string(state))
+	}
+	if state == snapshot.Paused {
+		fd.Consequence = "It writes no new checkpoints, but still commits its old ones on " + f.Target + "."
 	}
 	return fd
 }
@@ -203,7 +210,7 @@ func (p downConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
 	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" {
-		return repair.MM2Fix("Resume the connector.", wait, repair.ResumeStep(flow.CheckpointConnectorClass))
+		return repair.StepsFix("Resume the connector.", wait, repair.ResumeStep(flow.CheckpointConnectorClass))
 	}
 	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
 		repair.DeploymentPhrasesFor(f).WhatToRestart + "."

@@ -25,7 +25,7 @@ func (p groupBehindTask) Finding() *finding.Finding {
 	row, f, newest := p.row, p.row.Flow, p.row.SyncSummary().OrZero().Newest
 	fd := &finding.Finding{
 		Severity: finding.Warning,
-		Title:    "The group probably lags behind every offset sync that its task holds",
+		Title:    "The {group} probably {lags|lag} behind every usable offset sync",
 		Cause: fmt.Sprintf("the group has a checkpoint task but no checkpoint, and is %s offsets behind the newest offset "+
 			"sync. Up to version 3.7.0, a starting task discards all but the newest (KAFKA-15905)",
 			finding.FormatCount(newest.Upstream-row.SourceOffset().OrZero())),

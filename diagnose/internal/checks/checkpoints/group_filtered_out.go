@@ -145,7 +145,7 @@ func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
 		}}
 	}
 	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+	return repair.StepsFix(text, repair.RestartToFirstCommitMs(f), steps...)
 }
 
 // excludedWithoutHome are named groups that only the opposite flow translates, and whose home is unknown.

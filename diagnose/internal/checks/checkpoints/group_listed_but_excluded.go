@@ -63,7 +63,7 @@ type listedGroups struct{ excluded excludedGroups }
 
 func (p listedGroups) Finding() *finding.Finding {
 	fd := p.excluded.Finding()
-	fd.Title, fd.Kind, fd.Severity = "A group is listed by name, but excluded", "listed but excluded", finding.Warning
+	fd.Title, fd.Kind, fd.Severity = "The {group} {is|are} listed by name, but excluded", "listed but excluded", finding.Warning
 	fd.Cause = "`groups` lists the group by name, but " + fd.Cause + ". Exclusions take precedence"
 	fd.Consequence += " If that is intended, its name does not belong in `groups`."
 	return fd

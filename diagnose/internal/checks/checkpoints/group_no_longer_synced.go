@@ -58,7 +58,7 @@ type stoppedGroups struct{ excluded excludedGroups }
 
 func (p stoppedGroups) Finding() *finding.Finding {
 	fd := p.excluded.Finding()
-	fd.Title, fd.Kind, fd.Severity = "The offsets of a group are no longer synced", "no longer synced", finding.Warning
+	fd.Title, fd.Kind, fd.Severity = "The offsets of {group} are no longer synced", "no longer synced", finding.Warning
 	fd.Cause = "the group had checkpoints before, but now " + fd.Cause
 	if !p.excluded.lacksTopics() {
 		fd.Consequence = "The group's offsets on " + p.excluded.flow.Target + " have stopped advancing. After a " +

@@ -43,9 +43,9 @@ func (p missingCheckpoint) Finding() *finding.Finding {
 	sourceOffset := row.SourceOffset().OrZero()
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group's checkpoint is overdue, although the group is assigned to a checkpoint task. "+
+		Cause: fmt.Sprintf("the checkpoint of %s for %s-%d is overdue, although the group is assigned to a checkpoint task. "+
 			"The group's offset %d on %s can be translated to %d on %s",
-			sourceOffset, f.Source, translation.TargetOffset, f.Target),
+			row.Group, row.Topic, row.Part, sourceOffset, f.Source, translation.TargetOffset, f.Target),
 		Consequence: "The group has no offset for this partition on " + f.Target + ".",
 	}
 	fd.AddEvidence("U", sourceOffset)

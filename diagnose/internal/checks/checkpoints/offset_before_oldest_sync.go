@@ -135,8 +135,8 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 	row, f, oldest := p.row, p.row.Flow, p.oldestSync
 	remaining := oldest.Upstream - p.sourceOffset
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("committed offset %d is below the oldest usable offset sync (source offset %d, "+
-			"target offset %d)", p.sourceOffset, oldest.Upstream, oldest.Downstream),
+		Cause: fmt.Sprintf("committed offset %d of %s in %s-%d is below the oldest usable offset sync (source offset %d, "+
+			"target offset %d)", p.sourceOffset, row.Group, row.Topic, row.Part, oldest.Upstream, oldest.Downstream),
 		Consequence: fmt.Sprintf("MirrorMaker 2 writes no checkpoint until the group has passed source offset %d, "+
 			"which is %s records ahead.",
 			oldest.Upstream, finding.FormatCount(remaining)),
@@ -195,8 +195,6 @@ func isBlockedOnTarget(row flow.GroupPartition) bool {
 
 func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
-		"MirrorMaker 2 translates the offset once the group has consumed past the oldest offset sync on %s. A "+
-		"restart does not "+
-		"restore lost offset syncs.", m.Flow.Source)
+		"MirrorMaker 2 goes on once it has passed that offset sync on %s. A restart does not help.", m.Flow.Source)
 	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
 }

@@ -48,7 +48,7 @@ func (p oldCheckpoint) Finding() *finding.Finding {
 	row, f, checkpoint := p.row, p.row.Flow, p.row.Checkpoint().OrZero()
 	age := finding.FormatAge(f.Model.SnapshotEndMs - checkpoint.Time)
 	fd := &finding.Finding{
-		Title:    "The group's checkpoint has stopped advancing",
+		Title:    "The checkpoint of {group} has stopped advancing",
 		Severity: finding.Warning,
 		Cause: fmt.Sprintf("the checkpoint of %s-%d is %s old, and the group has since advanced from offset %d to %d",
 			row.Topic, row.Part, age, checkpoint.Upstream, row.SourceOffset().OrZero()),

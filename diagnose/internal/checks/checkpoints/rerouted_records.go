@@ -51,7 +51,7 @@ func (p reroutedRecords) Finding() *finding.Finding {
 	transforms := own.Setting(flow.SourceConnectorClass, mm2.KeyTransforms).OrZero().Value
 	fd := &finding.Finding{
 		Slug:  slugs.CheckpointTopicBypassed,
-		Title: "A transform may send the records to another topic",
+		Title: "A transform may send the records of {topic} elsewhere",
 		Cause: fmt.Sprintf("a record was written at offset %d, but %s-%d ends at %d on %s. ",
 			p.beyondEnd.Sync.Downstream, row.TargetTopicName, row.Part, p.beyondEnd.End, own.Target),
 		Consequence: "The group's offsets are translated for " + row.TargetTopicName + ", which lacks the records. " +

@@ -36,7 +36,7 @@ func (p stoppedTopic) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	d := f.SourceTopicFilterDecision(row.Topic)
 	fd := &finding.Finding{
-		Title:    "A consumed topic is no longer replicated",
+		Title:    "The {topic} {is|are} no longer replicated",
 		Kind:     "no longer replicated",
 		Severity: finding.Error,
 		Subject:  row.FindingSubject(),

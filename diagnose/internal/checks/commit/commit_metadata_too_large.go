@@ -40,8 +40,8 @@ func (p oversizedMetadata) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the group's commits on %s carry %d characters of metadata, but the brokers of %s accept "+
 			"at most %d. MirrorMaker 2 passes the metadata on, so its commit is rejected "+
-			"(OFFSET_METADATA_TOO_LARGE). The target offset stays at %s instead of %d",
-			f.Source, p.length, f.Target, p.limit, targetOffsetText(row), row.Checkpoint().OrZero().Downstream),
+			"(OFFSET_METADATA_TOO_LARGE). The target offset for %s-%d stays at %s instead of %d",
+			f.Source, p.length, f.Target, p.limit, row.Topic, row.Part, targetOffsetText(row), row.Checkpoint().OrZero().Downstream),
 		Consequence: "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
 			"no offset. The group's offsets in other partitions are still synced.",
 	}

@@ -76,8 +76,8 @@ func (p overdueCommit) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%[4]s, although MirrorMaker 2 should have committed "+
-			"checkpoint offset %[1]d there %[2]s ago. The group has no members on %[3]s that would block the commit",
-			p.checkpoint.Downstream, finding.FormatAge(f.Model.SnapshotEndMs-p.dueSince), f.Target, describeUnchangedOffset(row)),
+			"checkpoint offset %[1]d of %[5]s-%[6]d there %[2]s ago. No member on %[3]s blocks the commit",
+			p.checkpoint.Downstream, finding.FormatAge(f.Model.SnapshotEndMs-p.dueSince), f.Target, describeUnchangedOffset(row), row.Topic, row.Part),
 		Consequence: "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
 			"no offset.",
 	}

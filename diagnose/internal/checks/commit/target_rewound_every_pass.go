@@ -65,8 +65,8 @@ func (p repeatedRewind) Finding() *finding.Finding {
 	fd.Confirm(listGroupTypesCommand(f.Dst, row.Group))
 	if p.hasHappened {
 		fd.AddEvidence("T before", p.from)
-		fd.Cause = fmt.Sprintf("the offset on %s was rewound from %d to the "+
-			"checkpoint offset %d. %s", f.Target, p.from, to, why)
+		fd.Cause = fmt.Sprintf("the offset for %s-%d on %s was rewound from %d to the "+
+			"checkpoint offset %d. %s", p.row.Topic, p.row.Part, f.Target, p.from, to, why)
 	}
 
 	switch _, isConsuming := row.PreviousSourceOffset(); {

@@ -186,7 +186,7 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		fd.Cause = fmt.Sprintf("with auto.offset.reset=none (%s), the source connector cannot begin to read a "+
 			"partition, and every poll of its task fails. %s", origin, describeBacklog(row))
 	case causeMayAwaitItsTurn:
-		fd.Title = "A partition is not being replicated, while others are"
+		fd.Title = "A partition of {topic} is not being replicated"
 		fd.Cause += ". The partition has stalled, or is waiting while the connector catches up on other partitions"
 		fd.Consequence = "If you fail over now, the unreplicated records are missing on " + f.Target + "."
 	case causeProbablyUnassigned:

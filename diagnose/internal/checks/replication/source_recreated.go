@@ -50,7 +50,7 @@ func (p recreatedSource) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	r := row.Recreation().LateStart
 	fd := &finding.Finding{
-		Title:    "The source topic was recreated, and its first records were not replicated",
+		Title:    "The {topic} {was|were} recreated, and {its|their} first records were not replicated",
 		Severity: finding.Error,
 		Kind:     "source recreated",
 		Cause: fmt.Sprintf("MirrorMaker 2 resumed %s-%d at the offset that it had stored for an earlier topic of that "+
@@ -59,7 +59,7 @@ func (p recreatedSource) Finding() *finding.Finding {
 		Consequence: "After a failover, consumers get records of the old topic instead of the first records of the new one.",
 	}
 	if !p.isProved {
-		fd.Title, fd.Severity, fd.Kind = "The source topic seems to have been recreated", finding.Warning, "maybe recreated"
+		fd.Title, fd.Severity, fd.Kind = "The {topic} {seems|seem} to have been recreated", finding.Warning, "maybe recreated"
 		fd.Cause = fmt.Sprintf("the first record of %s-%d on %s is %s newer than the first record on %s. Either MirrorMaker 2 resumed at "+
 			"the offset that it had stored for an earlier topic of that name, or a producer has dated that record ahead",
 			row.Topic, row.Part, f.Source, finding.FormatAge(r.OnSource-r.OnTarget), f.Target)

@@ -401,8 +401,8 @@ func (p commitDenial) Finding() *finding.Finding {
 	checkpoint, targetOffset, hasOffset, _ := row.CompareTargetWithCheckpoint()
 	fd := p.aclDenial.Finding()
 	fd.Severity = finding.Error
-	fd.Cause += fmt.Sprintf(". The offset of %s on %s stays at %s instead of %d",
-		row.Group, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset), checkpoint.Downstream)
+	fd.Cause += fmt.Sprintf(". The offset of %s for %s-%d on %s stays at %s instead of %d",
+		row.Group, row.Topic, row.Part, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset), checkpoint.Downstream)
 	fd.Consequence = "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
 		"no offset. The broker rejects MirrorMaker 2's commits (GROUP_AUTHORIZATION_FAILED or " +
 		"TOPIC_AUTHORIZATION_FAILED). Before 3.4.0, MirrorMaker 2 does not log these errors."

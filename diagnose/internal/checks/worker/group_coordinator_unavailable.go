@@ -78,10 +78,8 @@ type unavailableCoordinator struct {
 func (p unavailableCoordinator) Finding() *finding.Finding {
 	c := p.cluster
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the coordinator of group %s on %s is unavailable: %s", p.group, c.Alias, p.failure.Why),
-		Consequence: "The group's state and offsets are unknown, and its consumers are stalled on the cluster that " +
-			"lacks the coordinator. MirrorMaker 2 cannot read or commit the offsets either, and logs `Error querying " +
-			"offsets for consumer group`.",
+		Cause:       fmt.Sprintf("the coordinator of group %s on %s is unavailable: %s", p.group, c.Alias, p.failure.Why),
+		Consequence: "The group's consumers are stalled there, and MirrorMaker 2 logs `Error querying offsets for consumer group`.",
 	}
 	fd.AddEvidence("on", c.Alias)
 	fd.AddEvidence("asked", p.failure.API)

@@ -104,7 +104,7 @@ type stoppedSourceConnector struct {
 func (p stoppedSourceConnector) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
-		Title:       "MirrorSourceConnector has failed",
+		Title:       "The {connector} {has|have} failed",
 		Subject:     finding.Subject{Connector: f.ConnectorName(flow.SourceConnectorClass)},
 		Cause:       p.why,
 		Consequence: "Records are no longer replicated, and no new offset syncs are written.",
@@ -114,7 +114,7 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 		fd.Consequence = "The topics of this connector are no longer replicated, and get no new offset syncs."
 	}
 	if state := activity.PausedOrStoppedState(f, flow.SourceConnectorClass); state != "" {
-		fd.Title = "MirrorSourceConnector is " + strings.ToLower(string(state))
+		fd.Title = "The {connector} {is|are} " + strings.ToLower(string(state))
 	}
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	return fd
@@ -123,11 +123,12 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
-		text := "Resume the connector."
+		text, resume := "Resume the connector.", repair.ResumeStep(flow.SourceConnectorClass)
 		if f.Moves != nil && len(f.Moves.Returned) > 0 {
 			text += " If it was stopped for the last failover or failback, follow mm2doctor cutover status instead, which has all steps."
+			return repair.MM2Fix(text, resumeWaitMs(f), resume)
 		}
-		return repair.MM2Fix(text, resumeWaitMs(f), repair.ResumeStep(flow.SourceConnectorClass))
+		return repair.StepsFix(text, resumeWaitMs(f), resume)
 	}
 	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
 		repair.DeploymentPhrasesFor(f).WhatToRestart + "."
