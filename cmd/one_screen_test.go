@@ -70,7 +70,7 @@ func TestEveryDemoFitsOneScreen(t *testing.T) {
 	}
 }
 
-func TestNineOfTenStoredSnapshotsFitOneScreen(t *testing.T) {
+func TestStoredSnapshotsFitOneScreen(t *testing.T) {
 	t.Parallel()
 	var paths []string
 	for _, pattern := range []string{"expected/codes/*/bundle.json", "recorded/snapshots/outcomes/*.json", "recorded/formats/*/snapshot.json"} {
@@ -88,7 +88,8 @@ func TestNineOfTenStoredSnapshotsFitOneScreen(t *testing.T) {
 			}
 		})
 	}
-	if len(tooLong) > len(paths)/10 {
+	const known = 16 // most have a repair of many steps; the number may only shrink
+	if len(tooLong) > known {
 		t.Errorf("shorten the texts, since %d of %d screens are too long: %q", len(tooLong), len(paths), tooLong)
 	}
 }

@@ -68,7 +68,7 @@ func TestUnmetExpectationsBreakHealthyFlow(t *testing.T) {
 func TestDeletedOffsetSyncsTopic(t *testing.T) {
 	s := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/outcomes/syncs-topic-deleted.json")
 	r, _ := Run(s, Options{})
-	if command := r.Findings[0].Fixes[0].Steps[1].Command; strings.Count(command, "--group") != 3 || !strings.HasSuffix(command, "--apply") {
+	if command := r.Findings[0].Fixes[0].Steps[0].Command; strings.Count(command, "--group") != 3 || !strings.HasSuffix(command, "--apply") {
 		t.Errorf("the repair of 103: %s", command)
 	}
 	s.Flows[0].CheckpointSummary = snapshot.KnownFact(snapshot.CheckpointSummary{})

@@ -23,6 +23,30 @@ func namePossibleLoss(model *flow.Model, r *finding.Report) {
 	addCaution(&r.Summary, describeFormerTopics(model, r.Groups), "delete those offsets on the target")
 	addCaution(&r.Summary, describeExcludedBacklogs(model, r.Groups), "they come again only if their input is consumed again")
 	addCaution(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
+	r.Summary.Cautions = append(r.Summary.Cautions, describeConditionsOfResuming(r.Groups)...)
+}
+
+// describeConditionsOfResuming returns what the counts in the one-line summary add to "would resume", and a row does not.
+func describeConditionsOfResuming(groups []finding.GroupOutcome) (cautions []string) {
+	var assuming, lacking []string
+	for _, g := range groups {
+		if outcome.Rank(g.Outcome) > outcome.Rank(finding.OutcomeDuplicates) {
+			continue
+		}
+		if g.AssumesRepeats {
+			assuming = append(assuming, g.Group)
+		}
+		if missing := finding.DescribeMissing(g.Missing); missing != "" && !g.MayBeHarmless {
+			lacking = append(lacking, g.Group+" has "+missing)
+		}
+	}
+	if len(assuming) > 0 {
+		cautions = append(cautions, "nothing is skipped unless the target has other producers, for "+flow.JoinTruncated(sorted.Set(assuming), 3))
+	}
+	if len(lacking) > 0 {
+		cautions = append(cautions, "of the unconsumed records, "+flow.JoinTruncated(lacking, 3))
+	}
+	return cautions
 }
 
 func describePossiblyMissing(rows []finding.PartitionResult) string {

@@ -131,7 +131,7 @@ func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, ow
 		return best == nil || t.finding.Severity > best.finding.Severity || t.finding.Severity == best.finding.Severity && t.finding.Stage < best.finding.Stage
 	}
 	for _, x := range own {
-		if isOnlyFigure(x.finding) {
+		if isOnlyFigure(x.finding) || x.finding.Severity == finding.Info && isOfOtherPath(x.rootCause().finding, row) {
 			continue
 		}
 		if t := x.rootCause(); t.finding.Kind != check.KindMayBePending && better(t) {

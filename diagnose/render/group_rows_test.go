@@ -120,7 +120,7 @@ func TestEveryFormatHasTheRowsAndTheFix(t *testing.T) {
 		t.Fatal(err)
 	}
 	for format, got := range map[string]string{"brief": brief.String(), "markdown": markdown.String(), "html": page.String()} {
-		for _, want := range []string{"13,605 duplicates", "frozen (MM2D-402)", "lacks audit-log", "not affected", "mm2doctor follow"} {
+		for _, want := range []string{"13,605 duplicates", "frozen (MM2D-402)", "lacks audit-log", "would resume", "mm2doctor follow"} {
 			if !strings.Contains(got, want) {
 				t.Errorf("%s lacks %q", format, want)
 			}

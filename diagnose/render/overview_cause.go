@@ -24,7 +24,8 @@ func (p *printer) sayCause(s *statements, f *finding.Finding) {
 	s.say(term.LabelCause, p.prose(withFullStop(cause)))
 	// The text of a connection's error is the only evidence. The address alone adds nothing.
 	isOnlyEvidence := f.IsAboutConnection() && !(p.showsTargetViews() && len(f.Observed) == 1)
-	if isOnlyEvidence || p.report.PastedInputs.IsOffline() && !p.opts.Verbose {
+	isOpenPaste := p.needsClues() || p.report.PastedInputs.IsOffline() && p.report.Summary.Verdict != finding.VerdictBroken
+	if isOnlyEvidence || isOpenPaste && !p.opts.Verbose {
 		s.say(term.LabelCause, p.describeObserved(f))
 	}
 	s.say(term.LabelCause, withPrefix("The log has ", p.prose(f.Log)))
@@ -37,7 +38,7 @@ func (p *printer) sayCause(s *statements, f *finding.Finding) {
 // placeOf says which line of a file a cause speaks of, since the headline has no room for it.
 func (p *printer) placeOf(f *finding.Finding) string {
 	if s := f.Subject; s.File != "" && s.Group == "" {
-		return fileLocation(p.Screen, finding.Subject{File: s.File, Line: s.Line}) + ": "
+		return fileLocation(p.Screen, finding.Subject{File: s.File, Line: s.Line, Key: s.Key}) + ": "
 	}
 	return ""
 }

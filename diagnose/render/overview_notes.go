@@ -91,7 +91,7 @@ func (p *printer) describeWaysToOtherRows() (notes []string) {
 func (p *printer) describeNotices() (notes []string) {
 	for i := range p.report.Findings {
 		f := &p.report.Findings[i]
-		isInRows := f.Code == codes.GroupNotYetDiscovered && len(p.answer.Rows) > 0
+		isInRows := f.Code == codes.GroupNotYetDiscovered && len(p.report.Groups) > 1
 		if f.Severity == finding.Info && f.Notice != "" && !isInRows && len(notes) < maxOtherFindings && !p.report.PastedInputs.IsOffline() {
 			subjects := describeSubjects(p.Screen, f.Subject, f.Subjects, f.SubjectCount)
 			notes = append(notes, strings.TrimPrefix(subjects+": ", ": ")+f.Notice+" "+nbsp("("+f.ID+")"))

@@ -69,7 +69,7 @@ func TestPageOrder(t *testing.T) {
 	page := pageOf(t, r, PageOptions{Samples: samples, RerunCommand: "mm2doctor diagnose x"})
 	wantPageTexts(t, page, "BROKEN a->b: a consumer on b blocks the offset sync of group billing (MM2D-302)", "2026-03-02 14:02:19 UTC",
 		"after a failover", "audit may skip 12 or more records",
-		"Cause in orders-0: billing has 2 members", "The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
+		"Cause billing has 2 members", "The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
 		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken see MM2D-302 above",
 		"accuracy unknown",
 		"skips records: 1 resumes correctly: 2", "audit skips records 3 unknown 0 12+", "billing resumes correctly (MM2D-302)", "app resumes",

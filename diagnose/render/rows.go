@@ -189,7 +189,7 @@ func mergeFineRows(rows []rowView) (merged []rowView) {
 			merged = append(merged, v)
 			continue
 		}
-		merged[last] = rowView{State: answer.OK, Outcome: "not affected", groups: slices.Concat(merged[last].groups, v.groups),
+		merged[last] = rowView{State: answer.OK, Outcome: "would resume", groups: slices.Concat(merged[last].groups, v.groups),
 			total: merged[last].total + v.total}
 	}
 	return merged

@@ -23,7 +23,7 @@ func TestEveryWordOnAScreenIsDefined(t *testing.T) {
 		"internal/finding/outcome.go":        `FailoverOutcome = "([a-z0-9-]+)"`,
 		"diagnose/render/groups.go":          `finding\.Outcome\w+: +"([a-z ]+)"`,
 		"diagnose/render/*.go":               label,
-		"translate/render/*.go":              label,
+		"internal/term/labels.go":            `Label = "(\w+)"`,
 		"translate/*/render/*.go":            label,
 		"internal/settingsfile/*.go":         `case "(\w+)"`,
 	} {
