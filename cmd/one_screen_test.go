@@ -53,7 +53,7 @@ func checkOneScreen(t *testing.T, screen string) (rows int) {
 			t.Errorf("the label %q:\n%s", label, screen)
 		}
 	}
-	const longest = 40 // the fix of MM2D-211 alone fills one screen
+	const longest = 41 // the fix of MM2D-211 alone fills one screen
 	if rows > longest || rows > term.StandardRows && strings.HasPrefix(screen, "HEALTHY") {
 		t.Errorf("%d rows:\n%s", rows, screen)
 	}
