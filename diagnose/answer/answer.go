@@ -19,11 +19,18 @@ type Answer struct {
 	Lead *finding.Finding
 	// Stop is the report's suspected stop, if that takes the place of Lead.
 	Stop *finding.SuspectedStop
+
+	worstRowOf map[*finding.Finding]*Row
 }
 
 // Of does not modify the report, whose findings must be sorted by severity.
 func Of(r *finding.Report) *Answer {
-	a := &Answer{Rows: rowsOf(r)}
+	a := &Answer{Rows: rowsOf(r), worstRowOf: map[*finding.Finding]*Row{}}
+	for i, row := range slices.Backward(a.Rows) {
+		if row.Finding != nil {
+			a.worstRowOf[row.Finding] = &a.Rows[i]
+		}
+	}
 	for i := range r.Findings {
 		if f := &r.Findings[i]; f.Severity > finding.Info && a.RowOf(f) == nil {
 			a.Faults = append(a.Faults, f)
@@ -56,15 +63,15 @@ func (a *Answer) Verdict(isConfirmed bool) finding.Verdict {
 }
 
 // RowOf returns the worst row that a finding explains, or nil.
-func (a *Answer) RowOf(f *finding.Finding) *Row {
-	return a.firstRow(func(row Row) bool { return f != nil && row.Finding == f })
-}
+func (a *Answer) RowOf(f *finding.Finding) *Row { return a.worstRowOf[f] }
 
-func (a *Answer) firstRow(matches func(Row) bool) *Row {
-	if i := slices.IndexFunc(a.Rows, matches); i >= 0 {
-		return &a.Rows[i]
-	}
-	return nil
+// IsPending reports whether nothing is known to be wrong, but some group still waits for its offset or a checkpoint. The
+// report must have its verdict.
+func (a *Answer) IsPending(r *finding.Report) bool {
+	s := &r.Summary
+	lacksOffset := s.Verdict == finding.VerdictHealthy && s.GroupsAwaitingOffset > 0
+	lacksCheckpoint := s.Outcome == finding.OutcomePending && a.Lead == nil && a.Stop == nil && r.AwaitsOnlyCheckpoints()
+	return lacksOffset || lacksCheckpoint || s.AwaitsAllOffsets
 }
 
 // leadAmong returns the finding of the worst row, unless a fault of the flow matters more.
@@ -77,14 +84,15 @@ func (a *Answer) leadAmong(findings []finding.Finding) *finding.Finding {
 		return nil
 	}
 	for i := range findings {
-		if f := &findings[i]; f.Severity == gravest.Severity && a.holdsUpFlow(f) {
+		if f := &findings[i]; f.Severity == gravest.Severity && a.HoldsUpFlow(f) {
 			return f
 		}
 	}
-	worst := a.firstRow(func(row Row) bool { return row.Finding != nil })
-	if worst == nil {
+	at := slices.IndexFunc(a.Rows, func(row Row) bool { return row.Finding != nil })
+	if at < 0 {
 		return gravest
 	}
+	worst := a.Rows[at]
 	// A fault that is no group's, such as stalled replication, comes before what may follow from it.
 	isAsGrave, isOfFlow := worst.Finding.Severity == gravest.Severity, gravest.Subject.Group == ""
 	if isInRows := a.RowOf(gravest) != nil; isInRows || isAsGrave && (!isOfFlow || worst.Harm == LosesRecords) {
@@ -93,10 +101,11 @@ func (a *Answer) leadAmong(findings []finding.Finding) *finding.Finding {
 	return gravest
 }
 
-// holdsUpFlow reports whether a finding is the one cause of all that groups suffer at once.
-func (a *Answer) holdsUpFlow(f *finding.Finding) bool {
-	isOfWholeFlow := f.Subject.Group == "" && f.Subject.Topic == "" || f.Code == codes.GroupOffsetSyncDisabled
-	return isOfWholeFlow && a.RowOf(f) != nil
+// HoldsUpFlow reports whether a finding is the one cause of all that groups suffer at once.
+func (a *Answer) HoldsUpFlow(f *finding.Finding) bool { return isOfWholeFlow(f) && a.RowOf(f) != nil }
+
+func isOfWholeFlow(f *finding.Finding) bool {
+	return f.Subject.Group == "" && f.Subject.Topic == "" || f.Code == codes.GroupOffsetSyncDisabled
 }
 
 // outranksSuspectedStop reports whether something is known that is worse than a stop, or may be its cause. A standing
@@ -104,7 +113,7 @@ func (a *Answer) holdsUpFlow(f *finding.Finding) bool {
 func (a *Answer) outranksSuspectedStop(findings []finding.Finding) bool {
 	for i := range findings {
 		f := &findings[i]
-		mayBeCause := f.ComesFirst || f.Code == codes.TroubleInLog || f.Subject.Connector != "" || a.holdsUpFlow(f)
+		mayBeCause := f.ComesFirst || f.Code == codes.TroubleInLog || f.Subject.Connector != "" || a.HoldsUpFlow(f)
 		row := a.RowOf(f)
 		isWorse := f.Severity == finding.Error || row != nil && row.Harm < HasStopped && row.Harm != MayLoseRecords
 		if f.IsAboutConnection() || f.Severity > finding.Info && (mayBeCause || isWorse) {

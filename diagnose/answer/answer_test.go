@@ -3,6 +3,7 @@ package answer
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -168,5 +169,36 @@ func TestEveryHeadlineCanBeFilledAndIsShort(t *testing.T) {
 		if w.headline != "" && !isComplete || len(text) > 60 {
 			t.Errorf("%s: %q", code, text)
 		}
+	}
+}
+
+func TestGroupsWithDifferentMarksHaveDifferentRows(t *testing.T) {
+	r := &finding.Report{Groups: []finding.GroupOutcome{
+		group("frozen", finding.OutcomeDuplicates, 0), group("waiting", finding.OutcomePending, 0), group("fine", finding.OutcomeResumes, 0),
+	}}
+	var got []string
+	for _, row := range Of(r).Rows {
+		got = append(got, fmt.Sprint(row.Groups, row.State))
+	}
+	if want := []string{"[frozen]degraded", "[waiting]pending", "[fine]ok"}; !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestSyncThatIsOffIsOneCause(t *testing.T) {
+	const off = codes.GroupOffsetSyncDisabled
+	r := &finding.Report{
+		Groups:   []finding.GroupOutcome{group("new", finding.OutcomeNoOffset, off), group("billing", finding.OutcomeResumes, off)},
+		Findings: []finding.Finding{fault(off, finding.Error, ofGroup("new")), fault(off, finding.Warning, ofGroup("billing"))},
+	}
+	if a := Of(r); a.Rows[0].Finding != a.Lead || a.Rows[1].Finding != a.Lead {
+		t.Errorf("got %+v", a.Rows)
+	}
+}
+
+func TestLongNameLeavesTheHeadlineItsVerb(t *testing.T) {
+	f := fault(codes.GroupActiveOnBoth, finding.Warning, ofGroup(strings.Repeat("x", 3000)))
+	if got := new(Answer).Headline(&f); len(got) > 150 || !strings.HasSuffix(got, "x... consumes on both clusters") {
+		t.Errorf("got %q", got)
 	}
 }

@@ -24,7 +24,7 @@ func (a *Answer) Headline(f *finding.Finding) string {
 
 func (a *Answer) plainHeadline(f *finding.Finding) string {
 	objects := objectsOf(f)
-	if row := a.RowOf(f); row != nil && f.Subject.Group != "" && !a.holdsUpFlow(f) && (row.Harm == LosesRecords || f.Title != "") {
+	if row := a.RowOf(f); row != nil && f.Subject.Group != "" && !a.HoldsUpFlow(f) && (row.Harm == LosesRecords || f.Title != "") {
 		// No title says as much as the loss itself.
 		ofRow := map[string][]string{"group": row.Groups, "target": objects["target"]}
 		if text, isComplete := fill(lossHeadlines[row.Effect], ofRow); isComplete {
@@ -129,6 +129,13 @@ func fill(template string, objects map[string][]string) (text string, isComplete
 
 // nameObjects returns a text such as "group billing", "groups billing and audit" or "5 groups".
 func nameObjects(kind string, names []string) string {
+	const longestName = 100
+	names = slices.Clone(names)
+	for i := range names[:min(len(names), 2)] {
+		if letters := []rune(names[i]); len(letters) > longestName {
+			names[i] = string(letters[:longestName]) + "..."
+		}
+	}
 	hasNoun := !slices.Contains([]string{"source", "target", "key"}, kind)
 	switch {
 	case !hasNoun && len(names) > 2:

@@ -25,7 +25,7 @@ type Case struct {
 	Flow    string
 	Effect  Effect
 	Finding *finding.Finding // the warning or error that explains Effect; it may be nil
-	Holdup  finding.Holdup   // what the groups wait for
+	Holdup  finding.Holdup   // what the groups wait for, if there is no finding
 	// LackedTopic is the first of LackedTopics topics that the groups consume, and that the topic filter excludes.
 	LackedTopic  string
 	LackedTopics int
@@ -107,13 +107,10 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	if cause != nil {
 		row.Harm, row.State = min(row.Harm, HasExcessDuplicates), stateOfFinding(cause)
 	} else {
-		row.State = stateWithoutCause(g, row)
+		row.Holdup, row.State = g.Holdup, stateWithoutCause(g, row)
 	}
 	if row.Effect == Skips && row.State != Broken { // the group may have consumed those records on the target
 		row.Effect = MaySkip
-	}
-	if isOnlySymptom := slices.Contains(finding.Stops, g.Holdup) && g.Outcome != finding.OutcomeResumes; cause == nil || isOnlySymptom {
-		row.Holdup = g.Holdup
 	}
 	if row.Harm == Resumes {
 		row.IsIdle, row.NeedsCutover = g.IsIdle, g.NeedsCutover

@@ -11,7 +11,7 @@ import (
 
 // rowsOf returns a row for each outcome and cause, the worst first.
 func rowsOf(r *finding.Report) []Row {
-	causes, t := indexCauses(r.Findings), table{byCase: map[Case]*growingRow{}}
+	causes, t := indexCauses(r.Findings), table{byCase: map[markedCase]*growingRow{}}
 	isListed := map[string]bool{} // with several flows, each usually excludes the groups of another
 	for i := range r.Groups {
 		g := &r.Groups[i]
@@ -19,7 +19,7 @@ func rowsOf(r *finding.Report) []Row {
 		t.add(rowOfGroup(g, causes.of(g)), g.NotArriving)
 	}
 	for i := range r.Findings {
-		if f := &r.Findings[i]; f.Code == codes.GroupFilteredOut && f.Severity > finding.Info {
+		if f := &r.Findings[i]; f.Severity > finding.Info && (f.Code == codes.GroupFilteredOut || f.Code == codes.GroupTopicFilteredOut) {
 			row := Row{Case: Case{Flow: f.Flow, Effect: NotSynced, Finding: f}, Harm: HasStopped, State: stateOfFinding(f)}
 			t.addUnlisted(row, groupsOf(f), 0, isListed)
 		}
@@ -38,7 +38,8 @@ func rowsOf(r *finding.Report) []Row {
 	return rows
 }
 
-// rank is lower for a worse row. Lost records come first, by their number. Of the others, an error comes before the rest.
+// rank is lower for a worse row. Lost records come first: those that cannot be counted, and then by their number. Of the other
+// rows, those with an error come before the rest.
 func (row Row) rank(causes causeIndex) []int64 {
 	var least, most int64
 	if row.Count != nil {
@@ -61,7 +62,13 @@ func mostOf(c *finding.CountRange) int64 { return *cmp.Or(c.Max, &c.Min) }
 // table merges the rows of single groups.
 type table struct {
 	rows   []*growingRow
-	byCase map[Case]*growingRow
+	byCase map[markedCase]*growingRow
+}
+
+// markedCase keeps groups with too many duplicates, or that wait, apart from those that are fine.
+type markedCase struct {
+	Case
+	State
 }
 
 type growingRow struct {
@@ -71,17 +78,16 @@ type growingRow struct {
 }
 
 func (t *table) add(one Row, notArriving map[kafka.TopicPartition]*finding.CountRange) {
-	row := t.byCase[one.Case]
+	key := markedCase{one.Case, one.State}
+	row := t.byCase[key]
 	if row == nil {
 		row = &growingRow{Row: Row{Case: one.Case, Harm: one.Harm, State: one.State}, isCounted: map[kafka.TopicPartition]bool{}}
 		if one.Count != nil || one.Effect == NotReplicated {
 			row.Count = finding.CountBetween(0, 0)
 		}
-		t.byCase[one.Case], t.rows = row, append(t.rows, row)
+		t.byCase[key], t.rows = row, append(t.rows, row)
 	}
-	if one.Harm < row.Harm {
-		row.Harm, row.State = one.Harm, one.State
-	}
+	row.Harm = min(row.Harm, one.Harm)
 	row.Groups, row.Total, row.DueSeconds = append(row.Groups, one.Groups...), row.Total+one.Total, max(row.DueSeconds, one.DueSeconds)
 	if row.Count != nil && one.Effect != NotReplicated {
 		row.Count.Add(one.Count)
@@ -129,7 +135,9 @@ func indexCauses(findings []finding.Finding) causeIndex {
 		index.places[f] = i
 		index.first[causeKey{f.Flow, f.CodeText, ""}], index.first[causeKey{"", f.CodeText, ""}] = f, f
 		for _, group := range groupsOf(f) {
-			index.first[causeKey{f.Flow, f.CodeText, group}] = f
+			if !isOfWholeFlow(f) { // that has one cause and one fix, however hard it has hit each group
+				index.first[causeKey{f.Flow, f.CodeText, group}] = f
+			}
 			if !f.IsInconclusive() {
 				index.first[causeKey{f.Flow, "", group}] = f
 			}

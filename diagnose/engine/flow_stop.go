@@ -101,6 +101,9 @@ func (c *candidate) stopsFlow() bool {
 		lacksTopic := c.subject.Row.IsSet() && c.subject.Row.TargetPartition().Absent()
 		return !hasOwnCause && !lacksTopic && outcome.IsJobIdle(f, job)
 	}
+	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
+		return fd.Severity == finding.Error
+	}
 	return slices.Contains(stopCodes, fd.Code)
 }
 
@@ -133,21 +136,28 @@ func (e *engine) coverGroupsByStops(groups []finding.GroupOutcome) {
 	}
 }
 
-// doubtChains withdraws the good marks of the links that a suspected stop would keep from being renewed.
-func (e *engine) doubtChains(chains []finding.Chain) {
+// markStoppedLinks withdraws the good marks of the links that a stop keeps from being renewed.
+func (e *engine) markStoppedLinks(chains []finding.Chain) {
 	for i := range chains {
 		c, stop := &chains[i], e.stops[chains[i].Flow]
-		if stop.suspected == nil || !stop.suspected.CoversFlow || !stop.atHome[c.Group] {
-			continue
-		}
-		links := []*finding.Link{&c.OffsetSync, &c.Checkpoint, &c.TargetCommit}
-		for _, link := range links[firstLinkOfJob[stop.suspected.Holdup]:] {
-			if link.State == finding.LinkOK {
-				link.State = finding.LinkUnknown
+		mark := func(from finding.Stage, state finding.LinkState) {
+			links := map[finding.Stage]*finding.Link{
+				finding.StageOffsetSyncs: &c.OffsetSync, finding.StageCheckpoints: &c.Checkpoint, finding.StageCommit: &c.TargetCommit,
 			}
+			for stage, link := range links {
+				if stage >= from && link.State == finding.LinkOK && stop.atHome[c.Group] {
+					link.State = state
+				}
+			}
+		}
+		if stop.known != nil {
+			mark(stop.known.finding.Stage, finding.LinkIdle)
+		}
+		if stop.suspected != nil && stop.suspected.CoversFlow {
+			mark(stageOfJob[stop.suspected.Holdup], finding.LinkUnknown)
 		}
 	}
 }
 
-// firstLinkOfJob has no entry for the jobs on which all three links depend.
-var firstLinkOfJob = map[finding.Holdup]int{finding.HoldupCheckpoints: 1, finding.HoldupCommits: 2}
+// stageOfJob has no entry for the jobs on which every link depends.
+var stageOfJob = map[finding.Holdup]finding.Stage{finding.HoldupCheckpoints: finding.StageCheckpoints, finding.HoldupCommits: finding.StageCommit}

@@ -81,7 +81,7 @@ func buildReport(model *flow.Model, e *engine, topics []flow.NamePattern, o Opti
 	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
 	r.Groups, r.TargetViews = outcome.OfGroups(model, r.Partitions), outcome.TargetViews(model)
 	e.coverGroupsByStops(r.Groups)
-	e.doubtChains(r.Chains)
+	e.markStoppedLinks(r.Chains)
 	addFixedReleases(model, r.Findings)
 	r.PastedInputs, r.NextCommand = describePastedInputs(model), nextCommand(model)
 	if len(r.Partitions) == 0 && len(r.Findings) > 0 && r.Findings[0].Log != "" && r.Findings[0].Severity == finding.Error {

@@ -46,6 +46,8 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 	}
 	if slices.ContainsFunc(model.Flows, isBlindToOppositeFlow) {
 		names = append(names, "the offset syncs of the opposite direction (they would show a loop)")
+	} else if slices.ContainsFunc(model.Flows, lacksTracesOfOppositeFlow) {
+		names = append(names, "the internal topics of the opposite direction (they would show its commits)")
 	}
 	if slices.ContainsFunc(model.Flows, hasUnknownHeaderConverter) {
 		names = append(names, "the worker's header.converter (its default changes header values)")
@@ -110,4 +112,8 @@ func unreadCommits(model *flow.Model) (entries []finding.NotChecked) {
 		}
 	}
 	return entries
+}
+
+func lacksTracesOfOppositeFlow(f *flow.Flow) bool {
+	return snapshot.FirstRequestFailure(f.OppositeSyncs.Reason(), f.OppositeCheckpoints.Reason()) != nil
 }

@@ -66,7 +66,9 @@ func targetOffsetTooHigh(j *assessedPartition) bool {
 const maxGroupFlags = 3
 
 // codesWithoutWorkaround lists findings for which `translate` is not suggested: their fix sets the offsets, or offsets are not the problem.
-var codesWithoutWorkaround = []finding.Code{codes.GroupActiveOnTarget, codes.TargetAheadOfCheckpoint, codes.GroupTypeConflict, codes.GroupActiveOnBoth, codes.FailbackReinjects}
+var codesWithoutWorkaround = []finding.Code{
+	codes.GroupActiveOnTarget, codes.TargetAheadOfCheckpoint, codes.GroupTypeConflict, codes.GroupActiveOnBoth, codes.FailbackReinjects, codes.NoKnownCause,
+}
 
 // translateHelps reports whether the group would not resume correctly and translate can find the correct offset.
 func translateHelps(j *assessedPartition) bool {

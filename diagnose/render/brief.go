@@ -45,6 +45,9 @@ func (p *printer) briefHeading(o *overview) string {
 func (p *printer) briefLines(o *overview) (lines []statement) {
 	const longestText = 400
 	for _, x := range o.statements {
+		if x.steps != nil && len(x.steps.Steps) == 1 && !isShownAsScript(x.steps) {
+			x.command = strings.ReplaceAll(x.steps.Steps[0].PlainCommand(), "&&\n", "&& ")
+		}
 		text := strings.TrimSpace(joinSentences(truncate(x.text, longestText), p.briefSteps(x.steps)) + " " + p.clean(x.command))
 		if last := len(lines) - 1; x.label == "" && lines[last].command == "" {
 			lines[last].text, lines[last].command = joinSentences(lines[last].text, text), x.command
@@ -63,7 +66,7 @@ func (p *printer) briefLines(o *overview) (lines []statement) {
 	return lines
 }
 
-// briefSteps names the steps of a fix with their settings. Their commands are too long for a chat.
+// briefSteps names the steps of a fix with their settings. The commands of several steps are too long for a chat.
 func (p *printer) briefSteps(x *finding.Fix) string {
 	if x == nil {
 		return ""
@@ -72,11 +75,11 @@ func (p *printer) briefSteps(x *finding.Fix) string {
 	for _, step := range p.listSteps(x, withoutCommands) {
 		text := step.title
 		if len(step.change) > 0 {
-			text += " (`" + p.prose(oneLine(strings.Join(step.change, "; "))) + "`)"
+			text += " `" + p.prose(oneLine(strings.Join(step.change, "; "))) + "`"
 		}
 		steps = append(steps, text)
 	}
-	return "Steps: " + truncate(strings.Join(steps, "; "), longText) + "."
+	return withFullStop(truncate(strings.Join(steps, ", then "), longText))
 }
 
 func briefMarkdown(r *finding.Report) string {

@@ -198,3 +198,29 @@ func TestMergedRowSaysThatRecordsAreLost(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestEveryRowHasAWayToItsFix(t *testing.T) {
+	for name, want := range map[string]string{
+		"several-groups-on-target":    "The verdict is that of billing. For its fix, or another row's, add --group NAME.",
+		"dead-with-frozen-group":      "For the cause and fix of another row, add --group NAME or -v.",
+		"backfill-and-excluded-topic": "If a failover needs what is excluded, --group NAME shows the fix.",
+	} {
+		if got := oneLine(string(text(t, diagnoseLivedIn(t, name), standardScreen))); !strings.Contains(got, want) {
+			t.Errorf("%s lacks %q: %s", name, want, got)
+		}
+	}
+}
+
+func TestTableOfGroupsKnowsOfAStop(t *testing.T) {
+	got := string(text(t, diagnoseLivedIn(t, "paused-260s-files"), Options{ShowGroups: true}))
+	if strings.Count(got, "resumes for now") != 3 || strings.Count(got, "resumes correctly") != 1 {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestBriefHasTheCommandOfASingleStep(t *testing.T) {
+	var b bytes.Buffer
+	if err := WriteBrief(&b, diagnoseLivedIn(t, "backfill-and-excluded-topic"), Options{}); err != nil || !strings.Contains(b.String(), " --state-out state.json --yes\n") {
+		t.Errorf("%v:\n%s", err, &b)
+	}
+}

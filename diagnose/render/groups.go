@@ -2,7 +2,9 @@ package render
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -31,14 +33,14 @@ func (p *printer) printGroupTable() error {
 	for i, title := range []string{"outcome", "partitions", "replication lag", "duplicates", "skipped"} {
 		t.Columns = append(t.Columns, term.Column{Title: title, IsNumeric: i > 0})
 	}
-	problems := p.groupProblems()
+	rows := p.rowsByGroup()
 	for i := range p.report.Groups {
 		g := &p.report.Groups[i]
 		cells := []string{p.clean(g.Group)}
 		if several {
 			cells = append(cells, p.clean(g.Flow))
 		}
-		t.Add(append(cells, outcomeLabel(g)+problems[[2]string{g.Flow, g.Group}], finding.FormatCount(g.Partitions),
+		t.Add(append(cells, outcomeLabel(g)+codeSuffix(rows[[2]string{g.Flow, g.Group}]), finding.FormatCount(g.Partitions),
 			formatCount(g.Unreplicated), formatCount(g.Duplicates), formatCount(g.Skipped)+missingSuffix(p.Screen, g))...)
 	}
 	p.Blank()
@@ -46,15 +48,23 @@ func (p *printer) printGroupTable() error {
 	return t.Render(&p.Buffer, p.Screen)
 }
 
-// groupProblems maps {flow, group} to the code of a finding about the group, in parentheses. It is shown whatever the failover outcome.
-func (p *printer) groupProblems() map[[2]string]string {
-	problems := map[[2]string]string{}
-	for i := range p.report.Partitions {
-		if row := &p.report.Partitions[i]; row.Disposition == finding.DispositionFaulty {
-			problems[[2]string{row.Flow, row.Group}] = " (" + row.Status + ")"
+// rowsByGroup returns the row of the answer in which each group stands, by flow and group.
+func (p *printer) rowsByGroup() map[[2]string]*answer.Row {
+	rows := map[[2]string]*answer.Row{}
+	for i, row := range p.answer.Rows {
+		for _, id := range row.Groups {
+			rows[[2]string{row.Flow, id}] = &p.answer.Rows[i]
 		}
 	}
-	return problems
+	return rows
+}
+
+// codeSuffix returns the code of a row's finding in parentheses, or "".
+func codeSuffix(row *answer.Row) string {
+	if row.Finding == nil {
+		return ""
+	}
+	return " (" + row.Finding.CodeText + ")"
 }
 
 func outcomeLabel(g *finding.GroupOutcome) string {
@@ -69,6 +79,9 @@ func outcomeLabel(g *finding.GroupOutcome) string {
 	}
 	if g.Moved && (g.Outcome == finding.OutcomeResumes || g.Outcome == finding.OutcomePending) {
 		return "moved"
+	}
+	if g.Outcome == finding.OutcomeResumes && (g.Code != "" || slices.Contains(finding.Stops, g.Holdup)) {
+		return "resumes for now"
 	}
 	return cmp.Or(outcomeLabels[g.Outcome], "unknown")
 }

@@ -139,6 +139,9 @@ func propertyEdits(at location, step finding.FixStep) (all []confdoc.Edit, err e
 		}
 		return confdoc.EditsToRemoveProperty(at.File, text, at.Line)
 	}
+	if bytes.HasSuffix(bytes.TrimRight(text, "\r\n"), []byte(`\`)) { // an added line would continue the last one
+		return nil, nil
+	}
 	for _, setting := range step.Properties {
 		value := fmt.Sprint(setting.Value)
 		edits := []confdoc.Edit{{File: at.File, Start: len(text), End: len(text), Text: "\n" + setting.Name + " = " + confdoc.EscapePropertyValue(value)}}

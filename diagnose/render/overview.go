@@ -80,19 +80,11 @@ var stateOfVerdict = map[finding.Verdict]answer.State{
 }
 
 func (p *printer) verdictWord() (string, answer.State) {
-	if p.isPending() {
+	if p.answer.IsPending(p.report) {
 		return "PENDING", answer.Pending
 	}
 	verdict := cmp.Or(p.report.Summary.Verdict, finding.VerdictUnknown)
 	return strings.ToUpper(string(verdict)), cmp.Or(stateOfVerdict[verdict], answer.Unknown)
-}
-
-// isPending reports whether nothing is known to be wrong, but some group still waits for its offset or a checkpoint.
-func (p *printer) isPending() bool {
-	s := &p.report.Summary
-	lacksOffset := s.Verdict == finding.VerdictHealthy && s.GroupsAwaitingOffset > 0
-	lacksCheckpoint := s.Outcome == finding.OutcomePending && p.answer.Lead == nil && p.answer.Stop == nil && p.report.AwaitsOnlyCheckpoints()
-	return lacksOffset || lacksCheckpoint || s.AwaitsAllOffsets
 }
 
 // headline returns what follows the verdict, such as "a->b: group offset sync is off (MM2D-301)".
@@ -119,7 +111,7 @@ func (p *printer) headline() string {
 }
 
 func (p *printer) headlineOf(f *finding.Finding) string {
-	return p.prose(truncate(p.answer.Headline(f), longName)) + " " + nbsp("("+p.clean(codeOf(f))+")")
+	return p.prose(p.answer.Headline(f)) + " " + nbsp("("+p.clean(codeOf(f))+")")
 }
 
 func (p *printer) flowPrefix() string {

@@ -49,8 +49,8 @@ func (p *printer) showsHarmOf(f *finding.Finding) bool {
 	if row == nil || p.flowNamed(f.Flow).IsBeingLeft() && f.Code == codes.SourceConnectorNotWorking { // that says what is left behind
 		return p.showsTargetViews()
 	}
-	isFine := row.Effect == answer.Duplicates || row.Effect == answer.Undecided || row.Harm > answer.LacksOneTopic || row.Effect >= answer.HasMoved
-	return !isFine || f.Code == codes.TooManyDuplicates
+	looksHarmless := slices.Contains([]answer.Effect{answer.Duplicates, answer.Undecided, answer.HasMoved, answer.IsReset}, row.Effect)
+	return !looksHarmless || f.Code == codes.TooManyDuplicates
 }
 
 func (p *printer) sayClues(s *statements, recurring []finding.LogClue, suspect string) {

@@ -14,7 +14,7 @@ import (
 // known, as with replication lag, it waits for defaultWaitMinutes.
 func (p *printer) waitCommand() string {
 	s := p.report.Summary
-	isOpen := s.Verdict == finding.VerdictUnknown || p.isPending()
+	isOpen := s.Verdict == finding.VerdictUnknown || p.answer.IsPending(p.report)
 	if p.opts.RerunCommand == "" || !isOpen || s.Outcome != finding.OutcomePending && !p.report.AwaitsOnlyCheckpoints() {
 		return ""
 	}
@@ -56,7 +56,7 @@ func (p *printer) verifyCommand(f *finding.Finding) string {
 
 // rerunCommand returns the command line that repeats this diagnosis. It adds --group if the finding concerns a single group.
 func (p *printer) rerunCommand(f *finding.Finding) string {
-	if g := f.Subject.Group; g != "" && hasSingleGroup(f) && !strings.Contains(p.opts.RerunCommand, " --group ") {
+	if g := f.Subject.Group; g != "" && hasSingleGroup(f) && !p.answer.HoldsUpFlow(f) && !strings.Contains(p.opts.RerunCommand, " --group ") {
 		return p.opts.RerunCommand + " --group " + finding.ShellQuote(g)
 	}
 	return p.opts.RerunCommand

@@ -73,7 +73,8 @@ const maxPlainCommands = 4
 
 func isShownAsScript(x *finding.Fix) bool {
 	commands := slices.DeleteFunc(slices.Clone(x.Steps), func(st finding.FixStep) bool { return st.Command == "" })
-	return x.NeedsScript() || len(commands) > maxPlainCommands || len(x.Steps) > maxListedSteps
+	isTooLong := func(st finding.FixStep) bool { return len(st.PlainCommand()) > longText }
+	return x.NeedsScript() || slices.ContainsFunc(commands, isTooLong) || len(commands) > maxPlainCommands || len(x.Steps) > maxListedSteps
 }
 
 func (p *printer) verification(f *finding.Finding, x *finding.Fix) statement {
@@ -104,7 +105,7 @@ func (p *printer) alternative(f *finding.Finding, x *finding.Fix) statement {
 	case answersProduction(x) && hasCommand, p.showsAllCommands:
 		or.steps = x
 	case slices.ContainsFunc(x.Steps, isDestructive):
-		or.text = "See -v for another case, whose fix deletes something." // its text alone may not say what
+		or.text = "Another case has a fix that deletes something (-v)." // its text alone may not say what
 	}
 	return or
 }

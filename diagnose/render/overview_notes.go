@@ -30,7 +30,7 @@ func (p *printer) sayNotes(s *statements) {
 		notes = slices.Concat(notes, p.report.Summary.Remarks, p.describeNotices())
 	}
 	notes = append(notes, p.describeMissingGroups())
-	if p.answer.Lead == nil && p.answer.Stop == nil && p.report.OpenQuestion == nil && !p.isPending() {
+	if p.answer.Lead == nil && p.answer.Stop == nil && p.report.OpenQuestion == nil && !p.answer.IsPending(p.report) {
 		notes = append(notes, p.describeActivity(), withPrefix("Not checked: ", strings.Join(p.listNotChecked(), "; ")))
 	}
 	for _, note := range slices.Concat(notes, p.describePastedInput()) {
@@ -38,7 +38,7 @@ func (p *printer) sayNotes(s *statements) {
 	}
 }
 
-// describeOtherFaults names each warning and error that neither the headline nor a row has.
+// describeOtherFaults names each kind of warning and error that neither the headline nor a row has.
 func (p *printer) describeOtherFaults() (notes []string) {
 	if p.needsClues() && len(p.report.Findings) <= maxOtherFindings { // each gets a note with its evidence
 		return nil
@@ -51,8 +51,8 @@ func (p *printer) describeOtherFaults() (notes []string) {
 	unnamed := 0
 	for _, f := range p.answer.Faults {
 		switch {
-		case f == p.answer.Lead:
-		case isNamed[kind{f.Flow, f.ID}] || len(notes) == maxOtherFindings:
+		case isNamed[kind{f.Flow, f.ID}]:
+		case len(notes) == maxOtherFindings:
 			unnamed++
 		case len(p.busyFlows()) > 1 && f.Flow != "":
 			notes = append(notes, fmt.Sprintf("Another %s, in %s: %s", f.Severity, f.Flow, p.headlineOf(f)))
@@ -71,11 +71,23 @@ func (p *printer) describeOtherFaults() (notes []string) {
 func (p *printer) describeWaysToOtherRows() (notes []string) {
 	lead, hasHeadline := p.answer.Lead, p.answer.Lead != nil || p.answer.Stop != nil
 	has := func(matches func(answer.Row) bool) bool { return slices.ContainsFunc(p.answer.Rows, matches) }
-	if has(func(row answer.Row) bool { return row.Finding != nil && row.Finding != lead }) && !p.opts.Verbose {
-		notes = append(notes, "For the cause and fix of another row, add --group NAME or -v.")
-	} else if has(func(row answer.Row) bool {
+	hasOtherCause := func(row answer.Row) bool {
+		return row.Finding != lead && row.Finding != nil || row.Finding == nil && row.State == answer.Degraded
+	}
+	isExcluded := func(row answer.Row) bool {
 		return row.Finding == nil && (row.Effect == answer.LacksTopic || row.Effect == answer.NotSynced)
-	}) {
+	}
+	broken := slices.IndexFunc(p.answer.Rows, func(row answer.Row) bool { return row.State == answer.Broken })
+	switch {
+	case p.opts.Verbose:
+	case broken >= 0 && lead.Severity < finding.Error:
+		id := p.answer.Rows[broken].Groups[0]
+		notes = append(notes, fmt.Sprintf("The verdict is that of %s. For its fix, or another row's, add --group NAME.", id))
+	case has(hasOtherCause) && len(p.report.Groups) == 1:
+		notes = append(notes, "-v has the cause and fix of the row's own finding.")
+	case has(hasOtherCause):
+		notes = append(notes, "For the cause and fix of another row, add --group NAME or -v.")
+	case has(isExcluded):
 		notes = append(notes, "If a failover needs what is excluded, --group NAME shows the fix.")
 	}
 	if hasHeadline && p.report.Summary.Verdict != finding.VerdictBroken && has(func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }) {

@@ -188,7 +188,7 @@ func newPage(r *finding.Report, o PageOptions) *page {
 		Chains:         excerptOf(p.completeChains(), maxChains, p.chainView),
 		HasPlots:       slices.ContainsFunc(flows.Items, func(f pageFlow) bool { return len(f.Plots) > 0 }),
 		Findings:       excerptOf(p.otherFindings(), maxPageFindings, p.pageFinding),
-		Outcomes:       countOutcomes(r.Groups),
+		Outcomes:       p.countOutcomes(),
 		Tables:         overview.tables,
 		Statements:     p.pageStatements(overview.statements),
 		Groups:         p.groupRows(),

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
@@ -30,22 +29,14 @@ type outcomeCount struct {
 	Groups int
 }
 
-var stateOfOutcome = map[finding.FailoverOutcome]answer.State{
-	finding.OutcomeResumes: answer.OK, finding.OutcomePending: answer.Pending, finding.OutcomeDuplicates: answer.Degraded,
-	finding.OutcomeNoOffset: answer.Broken, finding.OutcomeSkipsRecords: answer.Broken, finding.OutcomeRecordsMissing: answer.Broken,
-	finding.OutcomeWrongTopic: answer.Broken, finding.OutcomeExcluded: answer.Degraded,
-}
-
-func groupState(g *finding.GroupOutcome) answer.State {
-	return cmp.Or(stateOfOutcome[g.Outcome], answer.Unknown)
-}
-
-func countOutcomes(groups []finding.GroupOutcome) (counts []outcomeCount) {
-	for i := range groups {
-		label := outcomeLabel(&groups[i])
+func (p *printer) countOutcomes() (counts []outcomeCount) {
+	rows := p.rowsByGroup()
+	for i := range p.report.Groups {
+		g := &p.report.Groups[i]
+		label := outcomeLabel(g)
 		at := slices.IndexFunc(counts, func(c outcomeCount) bool { return c.Label == label })
 		if at < 0 {
-			at, counts = len(counts), append(counts, outcomeCount{State: groupState(&groups[i]), Label: label})
+			at, counts = len(counts), append(counts, outcomeCount{State: rows[[2]string{g.Flow, g.Group}].State, Label: label})
 		}
 		counts[at].Groups++
 	}
@@ -53,7 +44,7 @@ func countOutcomes(groups []finding.GroupOutcome) (counts []outcomeCount) {
 }
 
 func (p *printer) groupRows() excerpt[groupRow] {
-	problems := p.groupProblems()
+	rows := p.rowsByGroup()
 	count := func(c *finding.CountRange) string {
 		if c.IsUnknown() {
 			return "unknown"
@@ -64,21 +55,19 @@ func (p *printer) groupRows() excerpt[groupRow] {
 	// correctly can still have a finding.
 	var notable, rest []finding.GroupOutcome
 	for _, g := range p.report.Groups {
-		if g.Outcome != finding.OutcomeResumes || problems[[2]string{g.Flow, g.Group}] != "" {
+		if rows[[2]string{g.Flow, g.Group}].State != answer.OK {
 			notable = append(notable, g)
 		} else {
 			rest = append(rest, g)
 		}
 	}
 	return excerptOf(append(notable, rest...), maxPageRows, func(g *finding.GroupOutcome) groupRow {
-		problem := problems[[2]string{g.Flow, g.Group}]
-		row := groupRow{State: groupState(g), Name: p.pageName(g.Group), Flow: p.flowIfSeveral(g.Flow), Outcome: outcomeLabel(g) + problem,
+		own := rows[[2]string{g.Flow, g.Group}]
+		row := groupRow{State: own.State, Name: p.pageName(g.Group), Flow: p.flowIfSeveral(g.Flow), Outcome: outcomeLabel(g) + codeSuffix(own),
 			Partitions: g.Partitions, Unreplicated: count(g.Unreplicated), Duplicates: count(g.Duplicates), Skipped: count(g.Skipped)}
 		row.Skipped += missingSuffix(p.Screen, g)
-		if row.State != answer.OK {
+		if g.Outcome != finding.OutcomeResumes {
 			row.Text = p.prose(g.Text)
-		} else if problem != "" {
-			row.State = answer.Degraded
 		}
 		return row
 	})

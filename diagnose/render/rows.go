@@ -136,9 +136,9 @@ func (p *printer) describeLackedTopics(row *answer.Row) string {
 // reasonsOf says why the groups of a row have their outcome, unless the headline does.
 func (p *printer) reasonsOf(row *answer.Row) (reasons []string) {
 	stop := p.answer.Stop
-	switch isInHeadline := row.Finding != nil && row.Finding == p.answer.Lead || stop != nil && row.Holdup == stop.Holdup; {
+	switch isInHeadline := row.Finding != nil && row.Finding == p.answer.Lead || row.Finding == nil && stop != nil && row.Holdup == stop.Holdup; {
 	case isInHeadline:
-	case row.Finding != nil && (row.Holdup == "" || row.Finding.Code != codes.TooManyDuplicates): // a stop explains duplicates
+	case row.Finding != nil:
 		reasons = append(reasons, answer.Label(row.Finding.Code))
 	case row.Effect == answer.LacksTopic:
 		reasons = append(reasons, answer.Label(codes.GroupTopicFilteredOut))

@@ -54,6 +54,9 @@ func IsLiteralPattern(text string) bool {
 
 // QuotePattern returns a --group or --topic value that matches only name.
 func QuotePattern(name string) string {
+	if name == "" { // as an argument, it would get lost
+		return "/^$/"
+	}
 	if IsLiteralPattern(name) {
 		return name
 	}

@@ -28,10 +28,16 @@ var behindCheckpoint = check.Check{
 func findOverdueCommit(row flow.GroupPartition) check.Problem {
 	checkpoint := row.Checkpoint().OrZero()
 	dueSince := offsetbounds.CheckpointUncommittedSince(checkpoint)
-	if !hasCommitDeadlinePassed(row.Flow, dueSince) || !wasIdleAndBehind(row) {
+	if !hasCommitDeadlinePassed(row.Flow, dueSince) || !wasIdleAndBehind(row) && !lacksOffsetSinceRestart(row) {
 		return nil
 	}
 	return overdueCommit{row: row, checkpoint: checkpoint, dueSince: dueSince}
+}
+
+// lacksOffsetSinceRestart needs no second snapshot: no consumer can have undone a commit that was never made.
+func lacksOffsetSinceRestart(row flow.GroupPartition) bool {
+	_, isForgotten := clues.ForgottenCheckpoint(row)
+	return isForgotten && row.TargetOffset().Absent() && offsetbounds.IsCommitOverdue(row, row.Checkpoint().OrZero())
 }
 
 // hasCommitDeadlinePassed reports whether a healthy task would by now have made a commit that is due since the given time.
