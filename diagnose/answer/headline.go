@@ -35,8 +35,13 @@ func (a *Answer) plainHeadline(f *finding.Finding) string {
 		return text
 	}
 	text, namesObject := lowerFirstWord(Title(f)), placeholder.MatchString(f.Title)
-	if rest, isComplete := fill(": {group}", objects); isComplete && !namesObject && a.RowOf(f) == nil {
-		text += rest
+	if namesObject || a.RowOf(f) != nil {
+		return text
+	}
+	for _, kind := range []string{"group", "topic", "connector"} {
+		if names := objects[kind]; len(names) > 0 {
+			return text + ": " + nameObjects(kind, names)
+		}
 	}
 	return text
 }
