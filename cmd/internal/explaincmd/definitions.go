@@ -33,6 +33,6 @@ func (p *markdownPrinter) definitions(rows []manual.Definition) {
 
 // isClusterAfterPhrase is false for a symptom such as "no offset on target", which only begins like a label.
 func isClusterAfterPhrase(phrase, alias string) bool {
-	isUnreadFact := func(d manual.Definition) bool { return d.Section == "Facts under Not read" }
+	isUnreadFact := func(d manual.Definition) bool { return d.Section == "Facts that were not checked" }
 	return len(strings.Fields(alias)) == 1 && slices.ContainsFunc(manual.Definitions(phrase), isUnreadFact)
 }
