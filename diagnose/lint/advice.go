@@ -146,9 +146,25 @@ func (r *report) settleRivalRenames() {
 			if !isTaken {
 				owners[newKey{s, rename.key}] = rename.at
 			} else if isReplaced && owner != rename.at {
-				d.fixes[0] = s.fixBy(removal(rename.at), "Remove the line. The key that takes effect is %s; keep the value "+
-					"that you want on line %d.", rename.key, owner.line)[0]
+				d.fixes[0] = s.removalBesideRival(rename.at, rename.key, owner.line)[0]
+				r.pointToRivalValue(owner, rename)
 			}
+		}
+	}
+}
+
+// removalBesideRival is the remedy for a line whose right name another line has, or is about to get.
+func (s *setup) removalBesideRival(at location, key string, rivalLine int) []remedy {
+	return s.fixBy(removal(at), "Remove the line. The key that takes effect is %s; keep the value that you want on line %d.", key, rivalLine)
+}
+
+// pointToRivalValue leaves the value to the user if the line that gets a key, and one that is removed for it, disagree.
+func (r *report) pointToRivalValue(owner location, removed change) {
+	for _, d := range r.drafts {
+		if rename, ok := d.rename(); ok && rename.at == owner && rename.value != removed.value {
+			fix := &d.fixes[0]
+			fix.text = fmt.Sprintf("%s Line %d asks for another value; keep the one that you want.", sentence(fix.text), removed.at.line)
+			fix.paraphrase, fix.needsReview = "", true
 		}
 	}
 }

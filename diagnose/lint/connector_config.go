@@ -87,6 +87,9 @@ func (c connectorConfig) checkField(f confdoc.Field, at location, context keyCon
 	if c.mirror != nil {
 		verdict = classifyOperatorKey(f.Key, verdict, c.component)
 	}
+	if existing := c.node.Field(verdict.replacement); existing != nil && verdict.replacement != f.Key {
+		verdict.replacementLine = existing.Line
+	}
 	switch {
 	case verdict.isTyped && !f.Value.IsKind(confdoc.NullNode):
 		return checkKeyAndValue(writtenValue{setup: c.setup, at: at, raw: value}, verdict)

@@ -99,6 +99,8 @@ func (p ineffectiveKey) fixes() []remedy {
 		return s.fixBy(newName(p.at, p.similar), "%s", p.fillIn(advice))
 	case advice != "":
 		advice = p.fillIn(advice)
+	case p.replacementLine > 0:
+		return s.removalBesideRival(p.at, p.replacement, p.replacementLine)
 	case p.replacement != "":
 		fix := p.replacementFix()
 		fix[0].fallback = &s.fixBy(removal(p.at), "Remove the line. As %s, it would lead to %s.", p.replacementKey(), obstacleMark)[0]

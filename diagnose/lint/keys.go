@@ -34,6 +34,8 @@ type keyFacts struct {
 	replacement string         // the key to use instead
 	scope       string         // a prefix, such as "a->b.", that the replacement must keep
 	newValue    string         // the converted value, if the replacement uses another unit
+	// replacementLine is the line on which the same connector has the replacement already, or 0.
+	replacementLine int
 	// canRename is true if the replacement is unambiguous, so that check --fix may apply it.
 	canRename bool
 	// disablesCheckpoints is true if the replacement would stop the checkpoints, from which group offsets are synced.
