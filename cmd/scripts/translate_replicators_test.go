@@ -19,15 +19,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
-// TestCopiers runs testdata/copiers/*.txtar on two empty clusters, $A and $B, with some commands of TestScripts plus:
+// TestOtherReplicators runs testdata/replicators/*.txtar on two empty clusters, $A and $B, with some commands of TestScripts plus:
 //
 //	fill A|B TOPIC PARTITIONS SERIES FROM TO [later] [rekeyed] [last]   append the records FROM to TO-1 of a series; record n goes to
 //	                                                                   partition n % PARTITIONS, or to the last one
 //	expand FILE                                                        expand environment variables in a file
-func TestCopiers(t *testing.T) {
+func TestOtherReplicators(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir:       "testdata/copiers",
+		Dir:       "testdata/replicators",
 		Condition: scriptCondition,
 		Setup: func(e *testscript.Env) error {
 			p := &demo.ClusterPair{}
