@@ -115,7 +115,11 @@ func guessesForGap(row flow.GroupPartition) []guess {
 	case outcome.UncommittedCheckpoint:
 		return guessesForUncommittedCheckpoint(row)
 	}
-	return []guess{{true, "traffic has just resumed"}, {true, "a connector has failed or is paused"}}
+	return []guess{
+		{true, "traffic has just resumed"},
+		{true, "a connector has failed or is paused"},
+		{!row.GroupFilterDecision().Known && !row.Flow.Model.IsFromPaste(), "groups or groups.exclude now leaves the group out"},
+	}
 }
 
 func guessesForMissingCheckpoint(row flow.GroupPartition) []guess {

@@ -134,10 +134,17 @@ func isCheckpointOwed(row flow.GroupPartition, cutoff int64) bool {
 	// It is not certain which older syncs the task holds, and after compaction only their spacing is known.
 	translated, _, _ := row.SimulateTranslation(commit)
 	widestGap := syncs.Newest.Upstream - passed[0].Upstream
-	if isPredicted := translated.Known && translated.TargetOffset > checkpoint.Downstream; !isPredicted || !hasAllSyncs(row.Flow) {
+	isPredicted := translated.Known && translated.TargetOffset > checkpoint.Downstream
+	if !isPredicted && !mayBeExcludedJob(row) || !hasAllSyncs(row.Flow) {
 		widestGap *= MaxSyncSpacing
 	}
 	return !translated.Untranslatable && passed[0].Upstream-checkpoint.Upstream > widestGap
+}
+
+// mayBeExcludedJob reports whether a group is at rest, and nothing shows that the group filter lets it pass. Such a group gets no
+// benefit of the doubt: unlike one that runs, it does not move further from its checkpoint, so no later diagnosis would notice.
+func mayBeExcludedJob(row flow.GroupPartition) bool {
+	return !row.IsRunningOnSource() && row.IsAssignedToCheckpointTask().Unknown() && !row.GroupFilterDecision().Known
 }
 
 // hasOutrunSpacing reports whether the group has advanced so much further than it lags that a running task holds an
