@@ -183,7 +183,7 @@ func (p *printer) listNotChecked() []string {
 	case p.report.Summary.Verdict == finding.VerdictHealthy:
 		items = append(items, text)
 	default: // its reason may be why the verdict is unknown
-		items = append(items, text+", as in: "+open[0].Why)
+		items = append(items, text+" ("+open[0].Why+")")
 	}
 	return items
 }
