@@ -51,7 +51,8 @@ const (
 	LacksTopic
 	Duplicates
 	HasMoved
-	IsReset // retention has passed their offsets, so auto.offset.reset decides on either cluster
+	MayHaveMoved // a test on the target, beside an application that is stopped, leaves the same traces
+	IsReset      // retention has passed their offsets, so auto.offset.reset decides on either cluster
 )
 
 // Harm orders the rows, the worst first.
@@ -161,6 +162,8 @@ func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.C
 		return NoOffsetYet, LacksOffset, nil
 	case isUnknown && (g.Duplicates.IsUnknown() || !isStopped):
 		return Undecided, IsUndecided, nil
+	case g.Moved && !isStopped && g.SkippedIfTest != nil:
+		return MayHaveMoved, IsElsewhere, nil
 	case g.Moved && !isStopped:
 		return HasMoved, IsElsewhere, nil
 	case g.Outcome == finding.OutcomeResumes && g.IsAbandoned():

@@ -49,7 +49,7 @@ func (p *printer) showsHarmOf(f *finding.Finding) bool {
 	if row == nil || p.flowNamed(f.Flow).IsBeingLeft() && f.Code == codes.SourceConnectorNotWorking { // that says what is left behind
 		return p.showsTargetViews()
 	}
-	looksHarmless := slices.Contains([]answer.Effect{answer.Duplicates, answer.Undecided, answer.HasMoved, answer.IsReset}, row.Effect)
+	looksHarmless := slices.Contains([]answer.Effect{answer.Duplicates, answer.Undecided, answer.HasMoved, answer.MayHaveMoved, answer.IsReset}, row.Effect)
 	return !looksHarmless || f.Code == codes.TooManyDuplicates
 }
 

@@ -26,6 +26,7 @@ type rowView struct {
 	groups       []string // the first of them
 	total        int
 	losesRecords bool
+	hasMoved     bool
 	ownText      string // what the report says about its only group, if that has more than Outcome
 }
 
@@ -65,6 +66,7 @@ func (p *printer) showsRows() bool {
 
 func (p *printer) rowView(row *answer.Row, namesFlow bool) rowView {
 	v := rowView{State: row.State, Outcome: p.describeEffect(row), total: row.Total, losesRecords: row.Harm == answer.LosesRecords}
+	v.hasMoved = row.Harm == answer.IsElsewhere
 	for _, id := range row.Groups[:min(len(row.Groups), maxNamesInRow)] {
 		v.groups = append(v.groups, p.clean(id))
 	}
@@ -86,6 +88,7 @@ var effectTexts = map[answer.Effect]string{
 	answer.NotSynced:         "offsets not synced",
 	answer.Undecided:         "unknown",
 	answer.HasMoved:          "has moved",
+	answer.MayHaveMoved:      "appears to have moved",
 	answer.IsReset:           "auto.offset.reset",
 }
 
@@ -181,11 +184,13 @@ var filterLabels = map[finding.ExcludingFilter]string{
 	finding.TopicFilter:        "topics or topics.exclude",
 }
 
-// mergeFineRows gives all groups that need no action one row, since their figures matter little beside a fault.
+func (v rowView) wouldResume() bool { return v.State == answer.OK && !v.hasMoved }
+
+// mergeFineRows gives all groups that would resume one row, since their figures matter little beside a fault.
 func mergeFineRows(rows []rowView) (merged []rowView) {
 	for _, v := range rows {
 		last := len(merged) - 1
-		if last < 0 || v.State != answer.OK || merged[last].State != answer.OK {
+		if last < 0 || !v.wouldResume() || !merged[last].wouldResume() {
 			merged = append(merged, v)
 			continue
 		}

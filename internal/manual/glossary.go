@@ -54,6 +54,7 @@ var glossaryAliases = map[string]string{
 	"sync is off":              "group offset sync",
 	"sync is disabled":         "group offset sync",
 	"accuracy":                 "stage",
+	"appears to have moved":    "moved",
 	"has moved":                "moved",
 	"mostly rounding":          "rounding",
 	"proofs":                   "proved",
