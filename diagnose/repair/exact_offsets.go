@@ -16,9 +16,18 @@ import (
 
 // SetExactOffsetsSteps returns the mm2doctor translate steps that find and commit exact target offsets. It skips groups with members on the target.
 func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) []Step {
+	return translateSteps(f, slices.DeleteFunc(slices.Clone(rows), flow.GroupPartition.ActiveOnTarget), flags...)
+}
+
+// RewindAfterStopSteps is for a fix whose earlier step stops the members that the groups have on the target.
+func RewindAfterStopSteps(f *flow.Flow, rows []flow.GroupPartition) []Step {
+	return translateSteps(f, rows, "--allow-rewind")
+}
+
+func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) []Step {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool {
 		isTranslated := row.KnownToPassCheckpointFilters() || residence.IsTwoWay(f) && f.IsReplicatedFromTarget(row.Topic)
-		return !isTranslated || row.ActiveOnTarget() || row.SourceOffset().ValueOr(-1) < 0
+		return !isTranslated || row.SourceOffset().ValueOr(-1) < 0
 	})
 	if len(rows) == 0 {
 		return nil

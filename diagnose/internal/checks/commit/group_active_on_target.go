@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -30,7 +31,7 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	shouldBeSynced := row.Flow.IsGroupOffsetSyncOn() != tristate.No || offsetbounds.HasFreshState(row.Flow)
-	p := membersOnTarget{row: row, runsOnBoth: shouldBeSynced && residence.HasMembersOnBoth(row)}
+	p := membersOnTarget{row: row, runsOnBoth: residence.HasMembersOnBoth(row) && (shouldBeSynced || hasReadAhead(row))}
 	wanted, hasWanted := offsetMM2WouldCommit(row)
 	offset, hasOffset := row.TargetOffset().Value()
 	switch f := row.Flow; {
@@ -41,6 +42,12 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 		p.blocked = &wanted
 	}
 	return p
+}
+
+// hasReadAhead reports whether the members on the target are provably past a group that still runs on the source.
+func hasReadAhead(row flow.GroupPartition) bool {
+	failover := outcome.Predict(row)
+	return failover.Outcome == finding.OutcomeUnknown && !failover.Skipped.IsUnknown() && !failover.Skipped.IsZeroCount()
 }
 
 // pendingCommit is an offset that MirrorMaker 2 would commit on the target.
@@ -92,8 +99,12 @@ func (p membersOnTarget) Finding() *finding.Finding {
 		p.describeBlockedCommit(fd)
 	case p.runsOnBoth:
 		fd.Severity = finding.Warning
-		fd.Cause += fmt.Sprintf(", as when a test consumer uses its ID, and also consumes %s on %s. The broker "+
-			"rejects MirrorMaker 2's commits meanwhile", row.Topic, f.Source)
+		fd.Cause += fmt.Sprintf(", as when a test consumer uses its ID, and also consumes %s on %s", row.Topic, f.Source)
+		if f.IsGroupOffsetSyncOn() == tristate.No && hasReadAhead(row) { // there is no sync that the members could block
+			fd.Title = "A consumer on {target} has read ahead in {group}"
+		} else {
+			fd.Cause += ". The broker rejects MirrorMaker 2's commits meanwhile"
+		}
 		fd.Consequence = fmt.Sprintf("The group's offsets on %s do not follow those on %s. A failover skips whatever "+
 			"only the consumers on %[1]s have read.", f.Target, f.Source)
 	case p.mayBlockCommit:
@@ -144,5 +155,9 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 		closing += " A static member (group.instance.id) stays until its session times out."
 	}
 	stop := stopConsumersFix(f, group, memberList(members), closing)
+	if rows := m.GroupPartitions(); p.runsOnBoth && slices.ContainsFunc(rows, hasReadAhead) && !residence.IsBeingLeft(f) {
+		stop.Text += " Then rewind the group: MirrorMaker 2 never lowers an offset."
+		stop.Steps = append(stop.Steps, repair.RewindAfterStopSteps(f, rows)...)
+	}
 	return stopOrExcludeFixes(p.row, stop, excludeGroupsFix(f, m.GroupPartitions(), ifMoved))
 }
