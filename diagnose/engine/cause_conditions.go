@@ -52,6 +52,16 @@ func mayEndWithSourceFix(_, effect *candidate) bool {
 	return !isCheckpointHalted && (!isSourceHalted || !isCheckpointDown)
 }
 
+// mayGetSyncOnceReplicating reports whether records wait in the effect's partition. Only a replicated record brings an offset
+// sync, so ending a stop does nothing for an idle partition. An effect that does no harm needs no fix of its own.
+func mayGetSyncOnceReplicating(cause, effect *candidate) bool {
+	row := effect.subject.Row
+	if !row.IsSet() || row.Flow.Model.IsForMove { // a move keeps the obstacle that operators accept by its ID
+		return true
+	}
+	return isEffectOnlyInfo(cause, effect) || !activity.Progress(row).Waiting.IsZeroCount()
+}
+
 // hasTwoSyncWriters reports whether the partition's offset syncs rewind so often that two connectors must be writing them.
 func hasTwoSyncWriters(row flow.GroupPartition) bool {
 	ps, st := row.SyncSummary().Get()

@@ -33,10 +33,10 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.OffsetSyncsWrongAlias, nil},
 	},
 	codes.NoSyncForPartition: {
-		{codes.RecordsRejected, nil},
+		{codes.RecordsRejected, mayGetSyncOnceReplicating},
 		{codes.PartitionInNoTask, nil},
 		{codes.FlowNotFound, nil},
-		{codes.SourceConnectorNotWorking, nil},
+		{codes.SourceConnectorNotWorking, mayGetSyncOnceReplicating},
 		{codes.OffsetSyncsDisabled, nil},
 		{codes.OffsetSyncsWrongAlias, nil},
 		{codes.OffsetSyncsNotCompacted, wereSyncsDeleted},
