@@ -32,7 +32,7 @@ func Of(r *finding.Report) *Answer {
 		}
 	}
 	for i := range r.Findings {
-		if f := &r.Findings[i]; f.Severity > finding.Info && a.RowOf(f) == nil {
+		if f := &r.Findings[i]; f.Severity > finding.Info && a.RowOf(f) == nil && !a.hasRowOfSameSetting(f) {
 			a.Faults = append(a.Faults, f)
 		}
 	}
@@ -42,6 +42,13 @@ func Of(r *finding.Report) *Answer {
 		a.Lead = a.leadAmong(r.Findings)
 	}
 	return a
+}
+
+// hasRowOfSameSetting allows for offset sync that is off: it has a finding for each severity, and the rows have only the gravest.
+func (a *Answer) hasRowOfSameSetting(f *finding.Finding) bool {
+	return f.Code == codes.GroupOffsetSyncDisabled && slices.ContainsFunc(a.Rows, func(row Row) bool {
+		return row.Finding != nil && row.Finding.Code == f.Code && row.Finding.Flow == f.Flow
+	})
 }
 
 // Verdict is that of the worst row or fault. isConfirmed says that everything which a failover needs was seen to work,
@@ -83,16 +90,21 @@ func (a *Answer) leadAmong(findings []finding.Finding) *finding.Finding {
 	case gravest.Severity == finding.Info:
 		return nil
 	}
-	for i := range findings {
-		if f := &findings[i]; f.Severity == gravest.Severity && a.HoldsUpFlow(f) {
-			return f
-		}
-	}
 	at := slices.IndexFunc(a.Rows, func(row Row) bool { return row.Finding != nil })
 	if at < 0 {
 		return gravest
 	}
 	worst := a.Rows[at]
+	// A stop raises no offset, so its fix would leave the skip.
+	isOwnSkip := (worst.Effect == Skips || worst.Effect == MaySkip) && worst.Finding.Subject.Group != "" && !isOfWholeFlow(worst.Finding)
+	if isOwnSkip && (isOfWholeFlow(gravest) || a.RowOf(gravest) != nil) {
+		return worst.Finding
+	}
+	for i := range findings {
+		if f := &findings[i]; f.Severity == gravest.Severity && a.HoldsUpFlow(f) {
+			return f
+		}
+	}
 	// A fault that is no group's, such as stalled replication, comes before what may follow from it.
 	isAsGrave, isOfFlow := worst.Finding.Severity == gravest.Severity, gravest.Subject.Group == ""
 	if isInRows := a.RowOf(gravest) != nil; isInRows || isAsGrave && (!isOfFlow || worst.Harm == LosesRecords) {

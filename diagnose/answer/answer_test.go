@@ -59,10 +59,18 @@ func TestWhatLeads(t *testing.T) {
 			Groups:   groups{skipping("billing", 18), skipping("payouts", 89665)},
 			Findings: findings{fault(ahead, failure, ofGroup("billing")), fault(ahead, warning, ofGroup("payouts"))},
 		}, "broken MM2D-303 payouts"},
-		"a stop of the flow before one group's skip": {finding.Report{
+		"one group's skip before a stop of the flow, whose fix would leave it": {finding.Report{
 			Groups:   groups{skipping("billing", 18), group("audit", finding.OutcomeResumes, paused.Code)},
 			Findings: findings{fault(ahead, failure, ofGroup("billing")), paused},
+		}, "broken MM2D-303 billing"},
+		"a stop of the flow before one group's duplicates": {finding.Report{
+			Groups:   groups{group("billing", finding.OutcomeDuplicates, codes.NoSyncForPartition), group("audit", finding.OutcomeResumes, paused.Code)},
+			Findings: findings{fault(codes.NoSyncForPartition, failure, ofGroup("billing")), paused},
 		}, "broken MM2D-208 "},
+		"a doubtful skip before a stop that has no row": {finding.Report{
+			Groups:   groups{skipping("billing", 18)},
+			Findings: findings{paused, fault(ahead, warning, ofGroup("billing"))},
+		}, "broken MM2D-303 billing"},
 		"a loop before all else": {finding.Report{
 			Groups:   groups{skipping("billing", 18)},
 			Findings: findings{loop, fault(ahead, failure, ofGroup("billing"))},
@@ -118,6 +126,36 @@ func TestGroupsCountSharedUnreplicatedRecordsOnce(t *testing.T) {
 	r.Groups[1].NotArriving = map[kafka.TopicPartition]*finding.CountRange{{Topic: "orders"}: exactly(900), {Topic: "logs"}: exactly(5)}
 	if rows := Of(r).Rows; len(rows) != 1 || rows[0].Total != 2 || rows[0].Count.String() != "905" {
 		t.Errorf("got %+v", rows)
+	}
+}
+
+func TestStopHidesNoMissingOffset(t *testing.T) {
+	deleted, isNew := late("deleted"), late("new")
+	deleted.Outcome, deleted.LacksOffset = finding.OutcomeUnknown, true
+	isNew.AwaitsOffset, isNew.LacksOffset = true, true
+	r := &finding.Report{Groups: []finding.GroupOutcome{late("billing"), deleted, isNew}}
+	for i := range r.Groups {
+		r.Groups[i].NotArriving = map[kafka.TopicPartition]*finding.CountRange{{Topic: "orders"}: exactly(900)}
+	}
+	var got []Effect
+	for _, row := range Of(r).Rows {
+		got = append(got, row.Effect)
+	}
+	if want := []Effect{NoOffset, NoOffsetYet, NotReplicated}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestFaultyRowWithoutDuplicatesSaysWhatIsWrong(t *testing.T) {
+	for want, f := range map[Effect]finding.Finding{
+		NotRenewed: fault(codes.CheckpointConnectorNotWorking, finding.Error, finding.Subject{Connector: "c"}),
+		MaySkip:    fault(codes.GroupActiveOnTarget, finding.Warning, ofGroup("billing")),
+	} {
+		g := group("billing", finding.OutcomeResumes, f.Code)
+		g.Duplicates, g.IsStopped = exactly(0), want == NotRenewed
+		if got := Of(&finding.Report{Groups: []finding.GroupOutcome{g}, Findings: []finding.Finding{f}}).Rows[0].Effect; got != want {
+			t.Errorf("%s: got %v, want %v", f.CodeText, got, want)
+		}
 	}
 }
 
@@ -191,7 +229,7 @@ func TestSyncThatIsOffIsOneCause(t *testing.T) {
 		Groups:   []finding.GroupOutcome{group("new", finding.OutcomeNoOffset, off), group("billing", finding.OutcomeResumes, off)},
 		Findings: []finding.Finding{fault(off, finding.Error, ofGroup("new")), fault(off, finding.Warning, ofGroup("billing"))},
 	}
-	if a := Of(r); a.Rows[0].Finding != a.Lead || a.Rows[1].Finding != a.Lead {
+	if a := Of(r); a.Rows[0].Finding != a.Lead || a.Rows[1].Finding != a.Lead || len(a.Faults) > 0 {
 		t.Errorf("got %+v", a.Rows)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
 
 // Row has the groups with the same outcome and cause.
@@ -18,6 +19,9 @@ type Row struct {
 	Count *finding.CountRange
 	// DueSeconds is the time within which MirrorMaker 2 should commit the offsets that the groups wait for.
 	DueSeconds int64
+
+	isStoppedByFinding bool // Finding is a stop of the whole flow
+	isRightButStopped  bool // a failover now would do no harm to any of the groups, but the flow has stopped, or may have
 }
 
 // Case is what the groups of one row have in common.
@@ -26,6 +30,9 @@ type Case struct {
 	Effect  Effect
 	Finding *finding.Finding // the warning or error that explains Effect; it may be nil
 	Holdup  finding.Holdup   // what the groups wait for, if there is no finding
+	// HasOwnDoubt means that Finding is a stop which covers the groups, but whose end would leave their outcome in doubt.
+	// LacksCheckpoint is set only with it.
+	HasOwnDoubt, LacksCheckpoint bool
 	// LackedTopic is the first of LackedTopics topics that the groups consume, and that the topic filter excludes.
 	LackedTopic  string
 	LackedTopics int
@@ -50,6 +57,7 @@ const (
 	Undecided
 	LacksTopic
 	Duplicates
+	NotRenewed // their offsets are right until they consume again
 	HasMoved
 	IsReset // retention has passed their offsets, so auto.offset.reset decides on either cluster
 )
@@ -98,8 +106,16 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	row := Row{Case: Case{Flow: g.Flow, Finding: cause}, Groups: []string{g.Group}, Total: 1, DueSeconds: g.DueSeconds}
 	isStopped := slices.Contains(finding.Stops, g.Holdup) || g.Stalled
 	row.Effect, row.Harm, row.Count = effectOn(g, isStopped)
-	if isStopped {
+	if cause != nil && cause.Code == codes.GroupActiveOnTarget && !g.Moved {
+		row.countReadOnTarget()
+	}
+	row.isStoppedByFinding = g.IsStopped && cause != nil && isOfWholeFlow(cause)
+	if isStopped || row.isStoppedByFinding {
 		row.Harm = min(row.Harm, HasStopped)
+		row.isRightButStopped = g.Outcome == finding.OutcomeResumes && !g.Moved && g.Duplicates.IsZeroCount()
+	}
+	if g.IsOnlyStopped && (row.Effect == Undecided || row.Effect == MaySkip) && g.Holdup == finding.HoldupComparison {
+		row.HasOwnDoubt, row.LacksCheckpoint = true, g.LacksCheckpoint
 	}
 	if len(g.ExcludedTopics) > 0 {
 		row.LackedTopic, row.LackedTopics = g.ExcludedTopics[0], len(g.ExcludedTopics)
@@ -116,6 +132,17 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 		row.IsIdle, row.NeedsCutover = g.IsIdle, g.NeedsCutover
 	}
 	return row
+}
+
+// countReadOnTarget allows for members on the target beside a group that lives on the source. A failover skips what only they
+// have read, however little of that the offset syncs can prove.
+func (row *Row) countReadOnTarget() {
+	switch {
+	case row.Effect == MaySkip:
+		row.Harm = LosesRecords
+	case row.Effect == Duplicates && row.Count.IsZeroCount():
+		row.Effect, row.Harm, row.Count = MaySkip, MayLoseRecords, finding.CountAtLeast(0)
+	}
 }
 
 func stateWithoutCause(g *finding.GroupOutcome, row Row) State {
@@ -138,6 +165,7 @@ func stateWithoutCause(g *finding.GroupOutcome, row Row) State {
 func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.CountRange) {
 	isUnknown := g.Outcome == finding.OutcomeUnknown
 	maySkip := isUnknown && !g.Skipped.IsUnknown() && !g.Skipped.IsZeroCount()
+	lacksOffset := g.LacksOffset && g.Outcome != finding.OutcomeRecordsMissing
 	switch {
 	case g.Outcome == finding.OutcomeWrongTopic:
 		return ReadsAnotherTopic, LosesRecords, nil
@@ -147,10 +175,14 @@ func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.C
 		return Skips, LosesRecords, g.Skipped
 	case maySkip && g.Code != "" && g.Skipped.Min > 0:
 		return MaySkip, LosesRecords, g.Skipped
-	case maySkip && g.Code != "":
+	case maySkip && g.Code != "" && !g.IsOnlyStopped:
 		return MaySkip, MayLoseRecords, g.Skipped
 	case maySkip && (len(g.NotArriving) == 0 || g.Holdup == finding.HoldupComparison):
 		return MaySkip, IsUndecided, g.Skipped
+	case lacksOffset && g.AwaitsOffset && g.Outcome != finding.OutcomeNoOffset && len(g.NotArriving) > 0:
+		return NoOffsetYet, LacksOffset, nil
+	case lacksOffset && (isUnknown && !g.AwaitsOffset || len(g.NotArriving) > 0):
+		return NoOffset, LacksOffset, nil
 	case len(g.NotArriving) > 0:
 		return NotReplicated, min(harmOfOutcome[g.Outcome], HasStopped), nil
 	case g.Outcome == finding.OutcomeRecordsMissing:

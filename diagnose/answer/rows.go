@@ -32,14 +32,17 @@ func rowsOf(r *finding.Report) []Row {
 	}
 	rows := make([]Row, len(t.rows))
 	for i, row := range t.rows {
-		rows[i] = row.Row
+		if rows[i] = row.Row; row.Effect == Duplicates && row.isRightButStopped {
+			rows[i].Effect, rows[i].Count = NotRenewed, nil
+		}
 	}
 	slices.SortStableFunc(rows, func(a, b Row) int { return slices.Compare(a.rank(causes), b.rank(causes)) })
 	return rows
 }
 
 // rank is lower for a worse row. Lost records come first: those that cannot be counted, and then by their number. Of the other
-// rows, those with an error come before the rest.
+// rows, those with an error come before the rest. So do a missing offset and a stop of the flow, which are only warnings if the
+// operator may have meant them, and do no less harm for that.
 func (row Row) rank(causes causeIndex) []int64 {
 	var least, most int64
 	if row.Count != nil {
@@ -51,7 +54,7 @@ func (row Row) rank(causes causeIndex) []int64 {
 		return []int64{0, place}
 	case row.Harm == LosesRecords:
 		return []int64{1, -least, -most, place}
-	case row.State == Broken:
+	case row.State == Broken, row.State == Degraded && (row.Effect == NoOffset || row.isStoppedByFinding):
 		return []int64{2, int64(row.Harm), place, -most}
 	}
 	return []int64{3, int64(row.Harm), place, -most}
@@ -82,12 +85,15 @@ func (t *table) add(one Row, notArriving map[kafka.TopicPartition]*finding.Count
 	row := t.byCase[key]
 	if row == nil {
 		row = &growingRow{Row: Row{Case: one.Case, Harm: one.Harm, State: one.State}, isCounted: map[kafka.TopicPartition]bool{}}
+		row.isRightButStopped = true
 		if one.Count != nil || one.Effect == NotReplicated {
 			row.Count = finding.CountBetween(0, 0)
 		}
 		t.byCase[key], t.rows = row, append(t.rows, row)
 	}
 	row.Harm = min(row.Harm, one.Harm)
+	row.isStoppedByFinding = row.isStoppedByFinding || one.isStoppedByFinding
+	row.isRightButStopped = row.isRightButStopped && one.isRightButStopped
 	row.Groups, row.Total, row.DueSeconds = append(row.Groups, one.Groups...), row.Total+one.Total, max(row.DueSeconds, one.DueSeconds)
 	if row.Count != nil && one.Effect != NotReplicated {
 		row.Count.Add(one.Count)

@@ -128,6 +128,7 @@ func (e *engine) coverGroupsByStops(groups []finding.GroupOutcome) {
 			continue
 		}
 		if stop.known != nil {
+			g.IsStopped, g.IsOnlyStopped = true, g.Code == ""
 			g.Code = cmp.Or(g.Code, stop.known.finding.CodeText)
 		}
 		if stop.suspected != nil && stop.suspected.CoversFlow {

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
@@ -36,6 +37,18 @@ func mostOpenQuestion(model *flow.Model, flows [][]assessedPartition) *finding.O
 		return nil
 	}
 	return questionOn(worst.partition, guessesForGap(worst.partition))
+}
+
+// isLeftOpenByFindings reports whether a question is about a group for which no finding answers. A sign of a stop has a
+// question of its own. q may be nil.
+func isLeftOpenByFindings(r *finding.Report, q *finding.OpenQuestion) bool {
+	mayBeStopped := r.SuspectedStop != nil || slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool { return f.SignOfStop != "" })
+	if q == nil || mayBeStopped || r.Summary.Verdict != finding.VerdictDegraded {
+		return false
+	}
+	return slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool {
+		return g.Flow == q.Flow && g.Group == q.Subject.Group && g.Outcome == finding.OutcomeUnknown && g.Code == ""
+	})
 }
 
 func questionOn(row flow.GroupPartition, guesses []guess) *finding.OpenQuestion {

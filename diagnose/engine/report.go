@@ -106,7 +106,7 @@ func buildReport(model *flow.Model, e *engine, topics []flow.NamePattern, o Opti
 	}
 	summarizeVerdict(model, r)
 	qualifyUnconfirmedResume(r)
-	if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 {
+	if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 || isLeftOpenByFindings(r, question) {
 		r.OpenQuestion = question
 	}
 	if stop != nil {

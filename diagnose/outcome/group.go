@@ -82,6 +82,8 @@ func groupOutcomes(rows []finding.PartitionResult, uncommitted map[string]map[st
 		addSkippedIfTest(g, r.Resume.SkippedIfTest)
 		g.NeedsCutover = g.NeedsCutover || r.Resume.NeedsCutover
 		g.AwaitsOffset = g.AwaitsOffset || awaitsFirstOffset(r)
+		g.LacksOffset = g.LacksOffset || r.Outcome != finding.OutcomeResumes && r.Resume.SkippedIfLatest != nil
+		g.LacksCheckpoint = g.LacksCheckpoint || r.Outcome == finding.OutcomeUnknown && r.Checkpoint.Absent()
 		reasons[n].add(r)
 		if Rank(r.Outcome) > Rank(g.Outcome) {
 			g.Outcome, g.Affected, worst[n] = r.Outcome, 0, r

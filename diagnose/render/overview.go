@@ -63,6 +63,7 @@ func (p *printer) overview() *overview {
 		p.sayStopBesideLead(&s)
 		p.sayCause(&s, lead)
 		p.sayFixes(&s, lead)
+		p.sayQuestionOfRow(&s)
 	} else {
 		p.sayOpenQuestion(&s)
 	}

@@ -68,8 +68,11 @@ func (p *printer) rowView(row *answer.Row, namesFlow bool) rowView {
 	for _, id := range row.Groups[:min(len(row.Groups), maxNamesInRow)] {
 		v.groups = append(v.groups, p.clean(id))
 	}
-	if len(p.report.Groups) == 1 && row.Effect == answer.NoOffset { // it has the cost of each auto.offset.reset
-		v.ownText = p.prose(p.report.Groups[0].Text)
+	if groups := p.report.Groups; len(groups) == 1 {
+		hasCostOfReset := row.Effect == answer.NoOffset && groups[0].Outcome == finding.OutcomeNoOffset
+		if hasCostOfReset || row.Effect == answer.Undecided && row.HasOwnDoubt {
+			v.ownText = p.prose(groups[0].Text)
+		}
 	}
 	v.Why = strings.Join(p.reasonsOf(row), "; ")
 	if namesFlow {
@@ -109,6 +112,11 @@ func (p *printer) describeEffect(row *answer.Row) string {
 			count = finding.CountBetween(0, *count.Max)
 		}
 		return describeCount("%s", count, "duplicate")
+	case answer.NotRenewed:
+		if row.Finding == nil { // the stop is only suspected
+			return "right today, may go stale"
+		}
+		return "right today, not renewed"
 	case answer.LacksTopic:
 		return p.describeLackedTopics(row)
 	}
@@ -136,6 +144,12 @@ func (p *printer) describeLackedTopics(row *answer.Row) string {
 // reasonsOf says why the groups of a row have their outcome, unless the headline does.
 func (p *printer) reasonsOf(row *answer.Row) (reasons []string) {
 	stop := p.answer.Stop
+	switch {
+	case row.LacksCheckpoint:
+		reasons = append(reasons, "has no checkpoint")
+	case row.HasOwnDoubt && row.Effect == answer.MaySkip:
+		reasons = append(reasons, holdupLabels[finding.HoldupComparison])
+	}
 	switch isInHeadline := row.Finding != nil && row.Finding == p.answer.Lead || row.Finding == nil && stop != nil && row.Holdup == stop.Holdup; {
 	case isInHeadline:
 	case row.Finding != nil:
@@ -161,6 +175,13 @@ func (p *printer) reasonsOf(row *answer.Row) (reasons []string) {
 		reasons = append(reasons, "no members")
 	}
 	return reasons
+}
+
+// sayQuestionOfRow gives the command that decides for a group which the leading finding is not about.
+func (p *printer) sayQuestionOfRow(s *statements) {
+	if q := p.report.OpenQuestion; q != nil && p.report.SuspectedStop == nil {
+		s.add(statement{label: term.LabelNote, text: p.prose(joinSentences("No cause is known for "+q.Subject.Group, q.Advice)), command: q.Command})
+	}
 }
 
 var holdupLabels = map[finding.Holdup]string{

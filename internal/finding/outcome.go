@@ -175,6 +175,14 @@ type GroupOutcome struct {
 	MayFitLimit bool `json:"-"`
 	// Code is that of the warning or error which explains the outcome, such as "MM2D-302". It is empty if there is none.
 	Code string `json:"code,omitempty"`
+	// IsStopped means that a known stop of the flow keeps the group's offsets from being renewed. IsOnlyStopped adds that Code is
+	// that of the stop, for lack of a finding on any partition, and so does not explain Outcome.
+	IsStopped     bool `json:"-"`
+	IsOnlyStopped bool `json:"-"`
+	// LacksOffset means that auto.offset.reset would decide in a partition now, even if Outcome leaves open whether that lasts.
+	LacksOffset bool `json:"-"`
+	// LacksCheckpoint means that a partition with an unknown outcome has no checkpoint.
+	LacksCheckpoint bool `json:"-"`
 	// Holdup says what a group without a Code waits for, and DueSeconds within which time its offset should come.
 	Holdup     Holdup `json:"holdup,omitempty"`
 	DueSeconds int64  `json:"-"`

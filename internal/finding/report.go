@@ -29,7 +29,7 @@ type Report struct {
 	Chains []Chain `json:"chains,omitempty"`
 	// SuspectedStop is set if groups wait for a job that shows no progress, and no finding says why.
 	SuspectedStop *SuspectedStop `json:"suspectedStop,omitempty"`
-	// OpenQuestion is set if the verdict is unknown or a stop is suspected, and one more command would decide.
+	// OpenQuestion is set if the verdict or the outcome of a group is unknown, or a stop is suspected, and one more command would decide.
 	OpenQuestion *OpenQuestion `json:"openQuestion,omitempty"`
 	// Workaround is a command that lets groups fail over before the causes are fixed. It is nil if it would help no group.
 	Workaround *FixStep `json:"now,omitempty"`
