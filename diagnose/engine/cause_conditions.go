@@ -134,7 +134,8 @@ func isInternalTopicACL(cause, _ *candidate) bool { return cause.check.Granulari
 func failedOnDenial(cause, effect *candidate) bool {
 	isDenial := func(t snapshot.TaskStatus) bool {
 		found := mm2.MatchFailureCause(t.Trace)
-		return t.State == snapshot.Failed && found != nil && found.ID == mm2.CauseAclDenied
+		namesTopic := strings.Contains(t.Trace, cause.finding.Subject.Topic) // true for an ACL that is about no single topic
+		return t.State == snapshot.Failed && found != nil && found.ID == mm2.CauseAclDenied && namesTopic
 	}
 	f := effect.subject.Flow
 	return f != nil && cause.finding.Kind != kindCauseKnown && isNotGroupACL(cause, effect) &&

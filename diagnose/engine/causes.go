@@ -80,7 +80,7 @@ func (e *engine) explanationsInChecks(effect *candidate, index candidateIndex) [
 		if effect.isUnmetNeed || effect.stopsFirstStep && rule.Cause != codes.PodNotRunning {
 			continue
 		}
-		for _, cause := range append(index.covering(rule.Cause, effect.finding), e.crossGroupCauses(rule, index)...) {
+		for _, cause := range append(index.covering(rule.Cause, effect.finding), narrowerCauses(rule, effect, index)...) {
 			if cause.mayExplain(effect) && (rule.When == nil || rule.When(cause, effect)) {
 				return []explanation{{strength: causeOfCheck, origin: cause}}
 			}
@@ -105,15 +105,17 @@ func (c *candidate) mayExplain(effect *candidate) bool {
 	})
 }
 
-// crossGroupCauses returns findings on one group that can be the cause of findings on other groups: a single negative committed offset
-// aborts group offset sync for all groups (KAFKA-15607).
-func (e *engine) crossGroupCauses(ed causeRule, i candidateIndex) []*candidate {
-	if ed.Cause != codes.TargetOffsetNegative || ed.Effect != codes.TargetBehindCheckpoint {
+// narrowerCauses returns findings on one group or topic that can be the cause of wider ones. A single negative committed offset
+// aborts group offset sync for all groups (KAFKA-15607), and a single denied topic ends the task that replicates the others too.
+func narrowerCauses(rule causeRule, effect *candidate, i candidateIndex) (out []*candidate) {
+	mayAbortSync := rule.Cause == codes.TargetOffsetNegative && rule.Effect == codes.TargetBehindCheckpoint
+	mayEndTask := rule.Cause == codes.ACLMissing && rule.Effect == codes.SourceConnectorNotWorking
+	if !mayAbortSync && !mayEndTask {
 		return nil
 	}
-	var out []*candidate
-	for _, c := range i.byCode[ed.Cause] {
-		if len(c.finding.Bugs) > 0 {
+	for _, c := range i.byCode[rule.Cause] {
+		isDeniedTopic := c.subject.Flow == effect.subject.Flow && c.finding.Subject.Topic != "" && c.finding.Subject.Group == ""
+		if mayAbortSync && len(c.finding.Bugs) > 0 || mayEndTask && isDeniedTopic {
 			out = append(out, c)
 		}
 	}
