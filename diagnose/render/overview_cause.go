@@ -28,7 +28,7 @@ func (p *printer) sayCause(s *statements, f *finding.Finding) {
 	if isOnlyEvidence || isOpenPaste && !p.opts.Verbose {
 		s.say(term.LabelCause, p.describeObserved(f))
 	}
-	s.say(term.LabelCause, withPrefix("The log has ", p.prose(f.Log)))
+	s.say(term.LabelCause, withPrefix("MirrorMaker 2 reports ", p.prose(f.Log)))
 	if i := slices.IndexFunc(f.CausedBy, func(c finding.RelatedFinding) bool { return len(c.Subjects) > 0 && c.Subjects[0].File != "" }); i >= 0 {
 		s.say(term.LabelCause, fileLocation(p.Screen, f.CausedBy[i].Subjects[0])+": "+p.prose(f.CausedBy[i].Cause))
 	}

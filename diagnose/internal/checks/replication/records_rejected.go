@@ -32,7 +32,8 @@ func findRejectedRecords(f *flow.Flow) check.Problem {
 			continue // the error is of another connector on the same worker
 		}
 		if f.Model.IsFromPaste() || isRejectionCurrent(f, e) {
-			return rejectedRecords{flow: f, rejection: rejection, logged: e, topics: suspectedTopics(f, e)}
+			topics, hasUnreadTopics := suspectedTopics(f, e)
+			return rejectedRecords{flow: f, rejection: rejection, logged: e, topics: topics, hasUnreadTopics: hasUnreadTopics}
 		}
 	}
 	return nil
@@ -81,14 +82,31 @@ func specificErrorsFirst(all []snapshot.LogError) []snapshot.LogError {
 }
 
 // suspectedTopics returns the source topic that an error names, or else the topics that have unreplicated records.
-func suspectedTopics(f *flow.Flow, e snapshot.LogError) []string {
+// hasUnread is set if the error may also be about a topic that was not read.
+func suspectedTopics(f *flow.Flow, e snapshot.LogError) (topics []string, hasUnread bool) {
 	if topic, isReplicated := f.SourceTopicOf(e.Topic); isReplicated && topic != "" {
-		return []string{topic}
+		return []string{topic}, false
 	}
-	if certain := laggingTopics(f, isLagCertain); len(certain) > 0 {
-		return certain
+	if topics = laggingTopics(f, isLagCertain); len(topics) == 0 {
+		topics = laggingTopics(f, isLagPossible) // the rejected record may be the partition's last, and look like a transaction marker
 	}
-	return laggingTopics(f, isLagPossible) // the rejected record may be the partition's last, and look like a transaction marker
+	isUnread := func(row flow.GroupPartition) bool { return !row.SourcePartition().OrZero().End.Known() }
+	return topics, slices.ContainsFunc(partitionsBeyondSelection(f), isUnread)
+}
+
+// partitionsBeyondSelection returns all replicated partitions if --group or --topic leaves some out. One record fails a
+// whole task, so the topic that holds it need not be one of those that the user asks about.
+func partitionsBeyondSelection(f *flow.Flow) []flow.GroupPartition {
+	if !f.SelectedByFlag.Groups && !f.SelectedByFlag.Topics || f.Model.IsFromPaste() {
+		return nil
+	}
+	var topics []string
+	for _, t := range f.Src.Topics.OrZero() {
+		if f.IsReplicatedTopic(t.Name) && f.SourceTopicFilterDecision(t.Name).Passes {
+			topics = append(topics, t.Name)
+		}
+	}
+	return repair.SourcePartitionsWhere(f, topics, func(flow.GroupPartition) bool { return true })
 }
 
 func isLagCertain(lag *finding.CountRange) bool  { return lag.Min > 0 }
@@ -97,10 +115,15 @@ func isLagPossible(lag *finding.CountRange) bool { return !lag.IsZeroCount() }
 // laggingTopics returns the topics that have a partition with a known backlog, or with a replication lag for which
 // counts returns true.
 func laggingTopics(f *flow.Flow, counts func(*finding.CountRange) bool) []string {
-	var topics []string
+	rows := partitionsBeyondSelection(f)
 	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
-		row := s.Row
-		if s.Flow != f || !f.SourceTopicFilterDecision(row.Topic).Passes || !row.TargetTopic().Known() {
+		if s.Flow == f {
+			rows = append(rows, s.Row)
+		}
+	}
+	var topics []string
+	for _, row := range rows {
+		if !f.SourceTopicFilterDecision(row.Topic).Passes || !row.TargetTopic().Known() {
 			continue
 		}
 		if p := activity.Progress(row); p.HasDatedBacklog() || p.Waiting != nil && counts(p.Waiting) {
@@ -117,6 +140,30 @@ type rejectedRecords struct {
 	rejection mm2.Rejection
 	logged    snapshot.LogError
 	topics    []string
+	// hasUnreadTopics is set if the record may be in a topic that --group or --topic kept from being read.
+	hasUnreadTopics bool
+}
+
+// knowsTopics reports whether the rejected record is sure to be in one of the suspected topics.
+func (p rejectedRecords) knowsTopics() bool { return len(p.topics) > 0 && !p.hasUnreadTopics }
+
+// suspect names a target topic with a setting that would cause this kind of rejection.
+func (p rejectedRecords) suspect() string {
+	f, settings := p.flow, rejectionAdvice[p.rejection].settings
+	if settings == nil {
+		return ""
+	}
+	for _, topic := range p.topics {
+		for _, d := range clues.CompareTopic(f, topic).DifferencesWith(clues.RefusesRecords) {
+			if settings.MatchString(d.Key) {
+				return fmt.Sprintf("%s of %s is %s (%s on %s)", d.Key, f.TargetTopicName(topic), d.OnTarget, d.OnSource, f.Source)
+			}
+		}
+	}
+	if p.hasUnreadTopics {
+		return "a topic that was not read. To find it, run diagnose for all groups and topics"
+	}
+	return ""
 }
 
 func (p rejectedRecords) Finding() *finding.Finding {
@@ -128,11 +175,10 @@ func (p rejectedRecords) Finding() *finding.Finding {
 		Consequence: p.consequence(),
 		Log:         quoteError(e),
 		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
+		Suspect:     p.suspect(),
 	}
-	for _, topic := range p.topics[:min(1, len(p.topics))] {
-		for _, d := range clues.CompareTopic(f, topic).DifferencesWith(clues.RefusesRecords) {
-			fd.Suspect = fmt.Sprintf("%s of %s is %s", d.Key, f.TargetTopicName(topic), d.OnTarget)
-		}
+	if p.exceedsRequestSize() { // the quoted error names the setting
+		fd.Cause = "a record is too large for MirrorMaker 2's producer"
 	}
 	switch {
 	case p.exceedsSegment():
@@ -160,6 +206,12 @@ func (p rejectedRecords) exceedsSegment() bool {
 	return strings.Contains(text, "RecordBatchTooLargeException") || strings.Contains(text, "RECORD_LIST_TOO_LARGE")
 }
 
+// exceedsRequestSize reports whether the producer refused the record, so that it never reached a broker.
+func (p rejectedRecords) exceedsRequestSize() bool {
+	_, isByProducer := mm2.RejectedRecordSize(p.logged.Text)
+	return isByProducer
+}
+
 func (p rejectedRecords) consequence() string {
 	switch {
 	case p.rejection == mm2.NotEnoughReplicas || p.rejection == mm2.TopicRefused:
@@ -168,6 +220,8 @@ func (p rejectedRecords) consequence() string {
 		return "With errors.tolerance=all, the rejected records are dropped and never reach " + p.flow.Target + "."
 	case p.rejection == mm2.DeliveryTimedOut:
 		return "The source task fails, and replicates nothing until it is restarted."
+	case p.exceedsRequestSize(): // its fix warns of a restart
+		return "Replication is stuck at a rejected record."
 	}
 	return "Replication is stuck at a rejected record. A restart alone adds duplicates and fails at the same record."
 }
@@ -176,13 +230,16 @@ func (p rejectedRecords) Fixes(check.MergedFinding) []repair.Fix {
 	return rejectionAdvice[p.rejection].fix(p)
 }
 
-// quoteError returns the root cause of an error, with its count and time.
+// quoteError returns the root cause of an error, with its count and time. A task's stack trace has neither.
 func quoteError(e snapshot.LogError) string {
 	text := e.Text
 	if _, root, found := strings.Cut(text, "Caused by: "); found {
 		text = root
 	}
 	text = strings.TrimPrefix(text, "org.apache.kafka.common.errors.")
+	if e.Count <= 1 && e.LastSeen == 0 {
+		return `"` + text + `"`
+	}
 	text = fmt.Sprintf(`"%s", %s`, text, finding.CountWithNoun(e.Count, "time"))
 	if e.LastSeen > 0 {
 		text += ", last at " + flow.FormatTimestamp(e.LastSeen)

@@ -3,6 +3,7 @@ package replication
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,18 +24,22 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 	slug  finding.Slug
 	cause string
 	fix   func(rejectedRecords) []repair.Fix
+	// settings matches the topic settings that can cause the rejection. It is nil if none can.
+	settings *regexp.Regexp
 }{
 	mm2.TooLarge: {
 		slug: slugs.RecordTooLarge,
 		cause: "a record is too large. Two limits apply: max.request.size of MirrorMaker 2's producer, and " +
 			"max.message.bytes of the target topic",
-		fix: raiseSizeLimitsFix,
+		fix:      raiseSizeLimitsFix,
+		settings: regexp.MustCompile(`bytes`),
 	},
 	mm2.TimestampRejected: {
 		slug: slugs.TimestampRejected,
 		cause: "MirrorMaker 2 keeps each record's timestamp, and the target rejects timestamps that are too far from " +
 			"its own clock",
-		fix: widenTimestampWindowFix,
+		fix:      widenTimestampWindowFix,
+		settings: regexp.MustCompile(`timestamp`),
 	},
 	mm2.KeyMissing: {
 		slug:  slugs.KeyMissing,
@@ -68,7 +73,8 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 		slug: slugs.RecordsRejected,
 		cause: "the target rejected a batch because of one invalid record. Either the record has no key and the " +
 			"topic is compacted, or its timestamp is out of range. Only MirrorMaker 2's log shows which",
-		fix: identifyInvalidRecordFix,
+		fix:      identifyInvalidRecordFix,
+		settings: regexp.MustCompile(`timestamp`),
 	},
 }
 
@@ -88,7 +94,7 @@ func mayResetTopicSettings(f *flow.Flow) bool {
 // topics are unknown or too many.
 func raiseTargetLimitSteps(r rejectedRecords, ofTopic, ofBrokers finding.NamedValues) (steps []repair.Step) {
 	f := r.flow
-	if mayResetTopicSettings(f) || len(r.topics) == 0 || len(r.topics) > maxTopicSteps {
+	if mayResetTopicSettings(f) || !r.knowsTopics() || len(r.topics) > maxTopicSteps {
 		return []repair.Step{repair.BrokerDefaultStep{
 			Text:    "raise the default on " + f.Target + ", unless it is higher (MirrorMaker 2 resets topic settings)",
 			Cluster: f.Dst,
@@ -172,7 +178,7 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 		text := "Raise the producer's size limit before any restart, because each failed attempt adds duplicates. The target's limit is high enough."
 		return fixThenRestart(f, text, overrideProducerSteps(f, producer)...)
 	}
-	text := "Raise both size limits before any restart, because each failed attempt adds duplicates."
+	text := "Raise the producer's and the target's size limit before any restart, because each failed attempt adds duplicates."
 	return fixThenRestart(f, text, append(steps, overrideProducerSteps(f, producer)...)...)
 }
 
@@ -194,7 +200,7 @@ func (r rejectedRecords) fitsTargetTopics(size int64) bool {
 		}
 		return f.Dst.TopicSetting(f.TargetTopicName(topic), flow.KeyMaxMessageBytes).OrZero().Default
 	}
-	return size > 0 && len(r.topics) > 0 && !slices.ContainsFunc(r.topics, func(topic string) bool { return !fits(topic) })
+	return size > 0 && r.knowsTopics() && !slices.ContainsFunc(r.topics, func(topic string) bool { return !fits(topic) })
 }
 
 // producerMaxRequestSize returns the highest max.request.size that is set for the source tasks' producer, or 0. The
@@ -224,7 +230,7 @@ func (r rejectedRecords) wasCompressedOnSource() bool {
 			return false
 		}
 	}
-	return r.rejection == mm2.TooLarge && len(r.topics) > 0
+	return r.rejection == mm2.TooLarge && r.knowsTopics()
 }
 
 func widenTimestampWindowFix(r rejectedRecords) []repair.Fix {
