@@ -67,15 +67,31 @@ func suspectStop(f *flow.Flow, rows []assessedPartition) *suspicion {
 // earliestSuspicion returns the earliest suspected stop of any flow, or nil.
 func (e *engine) earliestSuspicion() (first *suspicion) {
 	for _, f := range e.model.Flows {
-		x, known := e.stops[f.Name()].suspected, e.stops[f.Name()].known
-		if known != nil && known.finding.Code == codes.SourceConnectorNotWorking { // it explains every wait
+		x := e.stops[f.Name()].suspected
+		if x == nil || e.explainsHoldup(f, x.Holdup) {
 			continue
 		}
-		if x != nil && (first == nil || slices.Index(finding.Stops, x.Holdup) < slices.Index(finding.Stops, first.Holdup)) {
+		if first == nil || slices.Index(finding.Stops, x.Holdup) < slices.Index(finding.Stops, first.Holdup) {
 			first = x
 		}
 	}
 	return first
+}
+
+// holdupsOfConnector has the waits that follow if a connector does not work.
+var holdupsOfConnector = map[finding.Code][]finding.Holdup{
+	codes.SourceConnectorNotWorking:     finding.Stops,
+	codes.CheckpointConnectorNotWorking: {finding.HoldupCheckpoints, finding.HoldupCommits},
+}
+
+// explainsHoldup reports whether a connector that the job needs is known not to work. That finding may be listed under its
+// own cause, such as a rejected record.
+func (e *engine) explainsHoldup(f *flow.Flow, holdup finding.Holdup) bool {
+	explains := func(c *candidate) bool {
+		return c.subject.Flow == f && slices.Contains(holdupsOfConnector[c.finding.Code], holdup) && c.stopsFlow()
+	}
+	known := e.stops[f.Name()].known
+	return known != nil && (slices.Contains(holdupsOfConnector[known.finding.Code], holdup) || slices.ContainsFunc(e.candidates, explains))
 }
 
 // addQuestionOfStop adds the command that decides the report's suspected stop, unless the log explains it.
