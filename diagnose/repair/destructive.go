@@ -76,9 +76,9 @@ func (s deleteSourceOffsetsStep) doubts(f *flow.Flow) (doubts []Doubt) {
 	topics := distinct(slices.DeleteFunc(slices.Clone(s.partitions), isTargetEmptyOrNew), topicOfRow)
 	if len(topics) > 0 { // a truncated log, or another flow's offset syncs, look like a recreated topic
 		doubts = append(doubts, Doubt{
-			Alternative: "the records are on " + f.Target + " after all",
+			Alternative: f.Target + " still has all records",
 			Command:     compareCommand(f, topics...),
-			GoOnIf:      "the missing records are worth duplicating all others",
+			GoOnIf:      "some are missing, and you need them despite the duplicates",
 		})
 	}
 	return doubts

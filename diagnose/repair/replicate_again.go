@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -31,9 +32,9 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 			}
 		}
 	}
+	topics = slices.Compact(topics)
 	fix := Fix{WaitMs: RestartToFirstCommitMs(f) + f.OffsetFlushDeadlineMs(), Steps: WaitForNewSettings(first...),
-		Text: fmt.Sprintf("Replicate %s again from the beginning: stop the source connector and delete its stored "+
-			"offsets.", flow.JoinTruncated(slices.Compact(topics), 3))}
+		Text: fmt.Sprintf("Replicate %s again from the beginning.", flow.JoinTruncated(topics, 3))}
 	if holdsRecords {
 		fix.Text += " Records already in the target topic will be duplicated."
 	}
@@ -43,13 +44,30 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 	}
 	stopped, steps := []string{flow.SourceConnectorClass}, []Step{deleteSourceOffsetsStep{partitions: partitions, withOffsetSyncs: mapped}}
 	if mapped {
-		fix.Text += " This fix also deletes the offset syncs and checkpoints. Group offsets in all other " +
-			"replicated topics are kept. MirrorMaker 2 syncs them again once those topics get new records."
+		fix.Text += " Offsets in other topics are kept, but a group gets no checkpoint there until it consumes newly replicated records. " +
+			"Set the offsets of lagging and idle groups with mm2doctor translate."
+		if others := UnselectedGroupsOf(f, topics...); len(others) > 0 {
+			fix.Text = fmt.Sprintf("Run diagnose without --group first: this fix leaves out %s. %s", flow.JoinTruncated(others, 3), fix.Text)
+		}
 		fix.Steps = append([]Step{CaptureSnapshotStep(f)}, fix.Steps...)
 		stopped, steps = flow.SourceAndCheckpointConnectors, append(steps, DeleteOffsetSyncsTopicStep(), DeleteCheckpointsTopicStep())
 	}
 	fix.Steps = append(fix.Steps, WrapInStopAndStart(stopped, append(steps, DeleteTargetOffsetsSteps(committed)...)...)...)
 	return fix
+}
+
+// UnselectedGroupsOf returns the groups that --group leaves out, and that have a checkpoint in one of the source topics.
+func UnselectedGroupsOf(f *flow.Flow, topics ...string) []string {
+	var groups []string
+	for _, c := range f.CheckpointSummary.OrZero().Newest {
+		if f.IsGroupSelected(c.Group) {
+			continue
+		}
+		if topic, _ := f.SourceTopicOf(c.Topic); slices.Contains(topics, cmp.Or(topic, c.Topic)) {
+			groups = append(groups, c.Group)
+		}
+	}
+	return sorted.Set(groups)
 }
 
 // SourcePartitionsWhere returns those partitions of the source topics that satisfy the predicate, even if no group consumes them.

@@ -164,8 +164,11 @@ func (r syncRewind) Finding() *finding.Finding {
 		}
 		return fd
 	}
-	fd.Cause += fmt.Sprintf(". The rewind still affects %s: %s",
-		finding.CountWithNoun(len(groups), "group"), flow.JoinTruncated(groups, 5))
+	if f.SelectedByFlag.Groups {
+		fd.Cause += ". Of the selected groups, the rewind still affects " + flow.JoinTruncated(groups, 5)
+	} else {
+		fd.Cause += fmt.Sprintf(". The rewind still affects %s: %s", finding.CountWithNoun(len(groups), "group"), flow.JoinTruncated(groups, 5))
+	}
 	fd.AddEvidence("groups", flow.JoinTruncated(groups, 5))
 	return fd
 }
