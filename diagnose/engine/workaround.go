@@ -18,28 +18,34 @@ func translateWorkaround(rows []assessedPartition) *finding.FixStep {
 	var f *flow.Flow
 	var groups []string
 	others, lowers, mayUndoProgress := false, false, false
+	if !slices.ContainsFunc(rows, func(j assessedPartition) bool { return translateHelps(&j) }) {
+		return nil
+	}
+	needsRewind := groupsThatNeedRewind(rows)
 	for i := range rows {
 		j := &rows[i]
-		lowers = lowers || targetOffsetTooHigh(j) && translateHelps(j)
-		mayUndoProgress = mayUndoProgress || translateHelps(j) && residence.MayBeRealProgress(j.partition)
+		helps := translateHelps(j) || needsRewind[j.result.Group] && targetOffsetTooHigh(j)
+		lowers = lowers || targetOffsetTooHigh(j) && helps
+		mayUndoProgress = mayUndoProgress || helps && residence.MayBeRealProgress(j.partition)
 		switch {
-		case !translateHelps(j):
+		case !helps:
 			others = others || j.result.Disposition != finding.DispositionIntended
 		case len(groups) == 0 || groups[len(groups)-1] != j.result.Group: // rows are sorted by group
 			f, groups = j.partition.Flow, append(groups, j.result.Group)
 		}
 	}
-	if f == nil {
-		return nil
+	maxFlags := maxGroupFlags
+	if lowers && others && !mayUndoProgress {
+		maxFlags = maxGroupFlagsOfRewind
 	}
 	who := flow.JoinTruncated(groups, 3)
 	var args []string
 	if others || len(groups) == 1 {
-		for _, g := range groups[:min(len(groups), maxGroupFlags)] {
+		for _, g := range groups[:min(len(groups), maxFlags)] {
 			args = append(args, "--group", flow.QuotePattern(g))
 		}
 	}
-	if len(groups) > maxGroupFlags {
+	if len(groups) > maxFlags {
 		args = nil // without --group, translate covers all groups; it leaves correct offsets unchanged
 	}
 	// Do not add --allow-rewind if the command would rewind groups that may have consumed on the target. Without that
@@ -55,6 +61,23 @@ func translateWorkaround(rows []assessedPartition) *finding.FixStep {
 		Command: repair.TranslateCommand(f, args...)}
 }
 
+// groupsThatNeedRewind returns the groups that are ahead of their checkpoints, and have no progress on the target to lose.
+// Their own fix is a rewind, so they are no reason for a workaround, but a command to fail over must not leave them out.
+func groupsThatNeedRewind(rows []assessedPartition) map[string]bool {
+	groups := map[string]bool{}
+	for i := range rows {
+		if j := &rows[i]; j.result.Status == codes.TargetAheadOfCheckpoint.String() && targetOffsetTooHigh(j) {
+			groups[j.result.Group] = true
+		}
+	}
+	for i := range rows {
+		if row := rows[i].partition; groups[row.Group] && (row.ActiveOnTarget() || residence.MayBeRealProgress(row)) {
+			delete(groups, row.Group)
+		}
+	}
+	return groups
+}
+
 func targetOffsetTooHigh(j *assessedPartition) bool {
 	if j.result.Outcome != finding.OutcomeNoOffset {
 		return j.result.Outcome == finding.OutcomeSkipsRecords
@@ -63,7 +86,10 @@ func targetOffsetTooHigh(j *assessedPartition) bool {
 	return known && j.partition.TargetOffset().ValueOr(-1) > end
 }
 
-const maxGroupFlags = 3
+const (
+	maxGroupFlags         = 3
+	maxGroupFlagsOfRewind = 8 // a command for all groups would lack --allow-rewind
+)
 
 // codesWithoutWorkaround lists findings for which `translate` is not suggested: their fix sets the offsets, or offsets are not the problem.
 var codesWithoutWorkaround = []finding.Code{
