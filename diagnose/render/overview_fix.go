@@ -48,7 +48,8 @@ func (p *printer) sayLeadingFix(s *statements, x *finding.Fix) {
 		s.add(statement{label: term.LabelFix, steps: x})
 		s.say(term.LabelFix, p.prose(strings.TrimSpace(rest)))
 	default:
-		s.add(statement{label: term.LabelFix, text: p.prose(text), steps: x})
+		before, after, _ := strings.Cut(text, x.Parts.Confirmation)
+		s.add(statement{label: term.LabelFix, text: p.prose(before + strings.TrimSpace(after)), steps: x})
 	}
 	switch {
 	case !isShownAsScript(x) || p.showsAllCommands:
@@ -93,19 +94,21 @@ func (p *printer) verification(f *finding.Finding, x *finding.Fix) statement {
 
 // alternative describes a second fix without its commands, which could be taken for those of the first. The
 // exception is the failover from an unreachable cluster: the first fix has no steps then, and may be impossible.
-// The two answers to a disputed move are equals too, as are those to the question which side is production.
+// The two answers to a disputed move are equals too, as are those to the question which side is production. A rewind that
+// depends on the group's home has its command, which shows a plan and asks before it writes.
 func (p *printer) alternative(f *finding.Finding, x *finding.Fix) statement {
 	or := statement{label: term.LabelOr, text: p.prose(x.Text)}
 	isFailover := FailoverAdviceIn(f) != "" && len(f.Fixes[0].Steps) == 0
 	hasCommand := slices.ContainsFunc(x.Steps, func(st finding.FixStep) bool { return st.PlainCommand() != "" })
+	isConditionalRewind := len(x.OnlyIf) > 0 && len(x.Steps) == 1 && setsExactOffsets(x)
 	switch {
 	case len(x.Steps) == 0:
 	case isFailover, f.Code == codes.MoveDisputed:
 		or.command = x.Steps[0].PlainCommand()
-	case answersProduction(x) && hasCommand, p.showsAllCommands:
+	case answersProduction(x) && hasCommand, p.showsAllCommands, isConditionalRewind:
 		or.steps = x
 	case slices.ContainsFunc(x.Steps, isDestructive):
-		or.text = "Another case has a fix that deletes something (-v)." // its text alone may not say what
+		or.text = "Add -v to see another fix, which deletes data." // its text alone may not say what
 	}
 	return or
 }

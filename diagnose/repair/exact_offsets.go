@@ -88,10 +88,8 @@ func RewindFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
 	}
 	whom := flow.JoinTruncated(groups, 3) + " on " + f.Target
 	text := "Rewind " + whom + "."
-	switch {
-	case slices.ContainsFunc(rows, residence.MayBeRealProgress): // the gate adds the condition, and the fix is shown without its command
-		text = "Rewind " + whom + " with translate --allow-rewind."
-	case slices.ContainsFunc(groups, func(group string) bool { return !residence.Of(f, group).IsSurelyOnSource() }):
+	getsCondition := slices.ContainsFunc(rows, residence.MayBeRealProgress) // from the gate
+	if !getsCondition && slices.ContainsFunc(groups, func(group string) bool { return !residence.Of(f, group).IsSurelyOnSource() }) {
 		text = fmt.Sprintf("If the offsets on %s are the real progress, rewind %s.", f.Source, whom)
 	}
 	return Fix{Mode: mm2.ModeKafka, Text: text, Steps: SetExactOffsetsSteps(f, all, "--allow-rewind")}

@@ -89,7 +89,7 @@ func (t *trial) render(fix Fix) finding.Fix {
 	f := t.main.Flow
 	mode := cmp.Or(fix.Mode, DeploymentMode(f))
 	steps, caution := withConfirmation(f, fix.Steps)
-	t.warnings = appendSentence(t.warnings, caution)
+	t.warnings, fix.Parts.Confirmation = appendSentence(t.warnings, caution), caution
 	t.conditions = t.conditions.With(fix.If)
 	if objection := cmp.Or(t.judgeText(fix.Effects), t.run(steps), t.checkConditions()); objection != nil {
 		t.conditions = nil

@@ -7,6 +7,8 @@ type FixTextParts struct {
 	Caution     string // what the fix may do to a running flow
 	Paraphrase  string // what need not be said beside the steps
 	Alternative string // what to do instead if the finding is intended
+	// Confirmation announces the first steps, which rule out other causes. It need not be said beside them.
+	Confirmation string
 }
 
 // AddCaution puts a warning at the start of the text, where no format cuts it off.
