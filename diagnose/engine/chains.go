@@ -9,7 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 )
 
 // chainChoice is the partition whose chain stands for a group.
@@ -75,13 +77,22 @@ func (c chainChoice) chain(bySubject map[subjectKey][]*finding.Finding) finding.
 	for _, fd := range covering(bySubject, subjectKey{row.Flow.Name(), row.Group, row.Topic, row.Part}) {
 		isOnlyRisk := isBackgroundFinding(fd) || isRiskToRecords(fd) || isOfOtherPath(fd, row)
 		if fd.CodeText == c.result.Status || !isOnlyRisk {
-			faults[fd.Stage] = max(faults[fd.Stage], fd.Severity)
+			stage := stageOfBrokenLink(fd, row)
+			faults[stage] = max(faults[stage], fd.Severity)
 		}
 	}
 	if c.isReturned {
 		return chain.OfReturned(flow.ReturnedPartition{Row: row}, faults)
 	}
 	return chain.Of(row, faults)
+}
+
+// stageOfBrokenLink is the finding's stage, except that a topic filter which has stopped the records breaks replication first.
+func stageOfBrokenLink(fd *finding.Finding, row flow.GroupPartition) finding.Stage {
+	if fd.Code == codes.GroupTopicFilteredOut && activity.CountStoppedByFilter(row) != nil {
+		return finding.StageReplication
+	}
+	return fd.Stage
 }
 
 // faultsBySubject returns the warnings and errors, including those that are listed under a cause.

@@ -60,6 +60,7 @@ const (
 	ReasonRounding        DifferenceReason = "rounding"         // translation goes back to an offset sync
 	ReasonTranslation     DifferenceReason = "translation"      // those two, where they cannot be told apart
 	ReasonSinceCheckpoint DifferenceReason = "since-checkpoint" // the source commit has changed
+	ReasonUnreplicated    DifferenceReason = "unreplicated"     // the group has consumed records that are not on the target
 	ReasonUncommitted     DifferenceReason = "uncommitted"      // the target commit is below the checkpoint
 	ReasonOtherCommit     DifferenceReason = "other-commit"     // the target commit does not come from the checkpoint
 	ReasonUnsplit         DifferenceReason = "unsplit"          // numbering and such a commit, where they cannot be told apart

@@ -4,10 +4,12 @@ package chain
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -25,9 +27,39 @@ func Of(row flow.GroupPartition, faults Faults) finding.Chain {
 	c.Checkpoint = pairLink(row.Flow, row.Checkpoint().State(),
 		syncstore.Sync{Upstream: checkpoint.Upstream, Downstream: checkpoint.Downstream, Time: checkpoint.Time})
 	setStates(&c, row, faults)
-	c.Difference = outcome.SplitDifference(row)
+	c.Difference = splitOffUnreplicated(outcome.SplitDifference(row), countConsumedUnreplicated(row, faults))
 	describe(&c, row, faults)
 	return c
+}
+
+// countConsumedUnreplicated counts the offsets that the group has passed and replication has not. It is 0 while replication
+// works, since such records are only under way.
+func countConsumedUnreplicated(row flow.GroupPartition, faults Faults) int64 {
+	if faults.stateOf(finding.StageReplication) == "" && !outcome.IsReplicationStalled(row) {
+		return 0
+	}
+	progress := activity.Progress(row)
+	if progress.NextUnknown != nil {
+		return 0
+	}
+	return max(0, min(row.SourceOffset().OrZero(), progress.End)-progress.Next)
+}
+
+// splitOffUnreplicated gives unreplicated offsets a part of their own. They are the last that the group consumed, so they
+// come out of its progress since the checkpoint first.
+func splitOffUnreplicated(parts []finding.DifferencePart, offsets int64) []finding.DifferencePart {
+	unreplicated := finding.DifferencePart{Reason: finding.ReasonUnreplicated}
+	for i, part := range slices.Backward(parts) {
+		if part.Offsets > 0 && part.Reason != finding.ReasonNumbering && part.Reason != finding.ReasonUncommitted {
+			taken := min(part.Offsets, offsets-unreplicated.Offsets)
+			parts[i].Offsets -= taken
+			unreplicated.Offsets += taken
+		}
+	}
+	if unreplicated.Offsets == 0 {
+		return parts
+	}
+	return slices.DeleteFunc(slices.Insert(parts, 0, unreplicated), func(p finding.DifferencePart) bool { return p.Offsets == 0 })
 }
 
 // OfReturned returns the chain in a topic that came from the target, which has only its two ends.

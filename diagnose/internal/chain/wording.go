@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -65,7 +66,7 @@ func syncNote(row flow.GroupPartition, faults Faults) string {
 	case row.TargetPartition().Absent():
 		return "the partition is not on " + row.Flow.Target
 	case faults.stateOf(finding.StageReplication) != "":
-		return "replication has a fault"
+		return describeReplicationFault(row)
 	case row.SyncSummary().Absent() && isEmpty:
 		return "none yet: the partition is empty"
 	case row.SourceOffset().Absent():
@@ -75,6 +76,13 @@ func syncNote(row flow.GroupPartition, faults Faults) string {
 		return "computed from the checkpoint"
 	}
 	return ""
+}
+
+func describeReplicationFault(row flow.GroupPartition) string {
+	if progress := activity.Progress(row); progress.Waiting != nil && progress.Waiting.Min > 0 {
+		return progress.Waiting.WithNoun("record") + " not replicated"
+	}
+	return "a check of replication failed"
 }
 
 func checkpointNote(row flow.GroupPartition) string {
@@ -115,6 +123,9 @@ func authorNote(row flow.GroupPartition, link finding.Link) string {
 func describePart(c *finding.Chain, row flow.GroupPartition, part finding.DifferencePart, faults Faults) string {
 	switch part.Reason {
 	case finding.ReasonNumbering:
+		if row.Recreation().HasSyncsOfOldSource() {
+			return "the source topic was recreated or truncated"
+		}
 		return "the logs' numbering differs"
 	case finding.ReasonRounding:
 		return describeRounding(row, part.Offsets)
@@ -128,6 +139,8 @@ func describePart(c *finding.Chain, row flow.GroupPartition, part finding.Differ
 			return "rewound on " + row.Flow.Source + " since the checkpoint"
 		}
 		return "consumed since the checkpoint"
+	case finding.ReasonUnreplicated:
+		return "consumed, but not replicated to " + row.Flow.Target
 	case finding.ReasonUncommitted:
 		return whyUncommitted(row, c.TargetCommit.State, faults)
 	case finding.ReasonOtherCommit:
@@ -139,7 +152,7 @@ func describePart(c *finding.Chain, row flow.GroupPartition, part finding.Differ
 	return unsplitText
 }
 
-const unsplitText = "offset gaps, or different progress"
+const unsplitText = "unclear whether both mean the same record"
 
 func describeRounding(row flow.GroupPartition, rounding int64) string {
 	f, newest := row.Flow, row.SyncSummary().OrZero().Newest
@@ -178,7 +191,7 @@ func describeOtherCommit(row flow.GroupPartition, behind int64) string {
 	f := row.Flow
 	switch isOfConsumer := residence.WasConsumedOnTarget(row); {
 	case isOfConsumer && behind < 0 && outcome.Predict(row).Moved && outcome.Predict(row).Skipped.IsUnknown():
-		return "further on " + f.Target + ", from an unknown start"
+		return "consumed on " + f.Target + "; unclear from which offset"
 	case isOfConsumer && behind < 0:
 		return "its consumers read further on " + f.Target
 	case isOfConsumer:

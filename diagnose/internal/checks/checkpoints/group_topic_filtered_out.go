@@ -187,8 +187,7 @@ func (p excludedTopics) Fixes(check.MergedFinding) []repair.Fix {
 }
 
 func includeTopicsFix(f *flow.Flow, topics []string, decide func(topic string) flow.FilterDecision) []repair.Fix {
-	text := "If this topic should be replicated, change the topic filter to allow it" +
-		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	text := "If this topic should be replicated, change the topic filter to allow it."
 	if f.TargetTopicName(topics[0]) == topics[0] && !f.SourceTopicFilterDecision(topics[0]).Passes {
 		text += " The topic has the same name on both clusters, so first make sure that nothing replicates it from " +
 			f.Target + " to " +

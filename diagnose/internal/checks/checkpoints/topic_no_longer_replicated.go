@@ -40,7 +40,7 @@ func (p stoppedTopic) Finding() *finding.Finding {
 		Kind:     "no longer replicated",
 		Severity: finding.Error,
 		Subject:  row.FindingSubject(),
-		Cause:    row.Topic + " was replicated before, but now " + d.ExclusionReason("topic name"),
+		Cause:    row.Topic + " was replicated before, but now " + d.ExclusionReason("topic name") + ". " + describeGap(f, row.Topic),
 		Consequence: fmt.Sprintf("%s records of %s-%d are not on %s, and newer ones will not be either.",
 			p.unreplicated, row.Topic, row.Part, f.Target),
 	}
@@ -48,6 +48,24 @@ func (p stoppedTopic) Finding() *finding.Finding {
 	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
 	fd.Confirm(repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, "", "the log end offset does not grow"))
 	return fd
+}
+
+var gapsOfTopics flow.Cache[map[string]string]
+
+// describeGap counts all unreplicated records of a topic. A group's outcome counts only those that it has yet to consume.
+func describeGap(f *flow.Flow, topic string) string {
+	gaps := gapsOfTopics.PerFlow(f, func(*flow.Flow) map[string]string { return map[string]string{} })
+	if gaps[topic] == "" {
+		var records int64
+		for _, row := range repair.SourcePartitionsWhere(f, []string{topic}, func(flow.GroupPartition) bool { return true }) {
+			if waiting := activity.Progress(row).Waiting; waiting != nil {
+				records += waiting.Min
+			}
+		}
+		gaps[topic] = fmt.Sprintf("It has at least %s that %s lacks; a group misses those that it has yet to consume",
+			finding.CountWithNoun(int(records), "record"), f.Target)
+	}
+	return gaps[topic]
 }
 
 func (stoppedTopic) Fixes(m check.MergedFinding) []repair.Fix {
