@@ -128,6 +128,9 @@ func (p partitionOfRecreatedTopic) Finding() *finding.Finding {
 		fd.Consequence = "The group's offsets refer to records that no longer exist. A consumer that starts from " +
 			"them is out of range, or skips the records written until the log has grown past its offset."
 	case kindNotTranslated:
+		if row.BacklogOfOldSource().Most > 0 && outcome.Predict(row).Obstacle != nil {
+			fd.Cause += ". The group may not have consumed the last records of the old topic, which only " + f.Target + " still has"
+		}
 		fd.Consequence = "The group's offset on " + f.Target + " is not known to refer to the new topic, so a " +
 			"failover may skip records or repeat them."
 	default:
