@@ -45,8 +45,8 @@ func TestFixLeadsToTheHarmfulGroup(t *testing.T) {
 
 func TestLikelyCausesFitWhatTheClustersShow(t *testing.T) {
 	for name, want := range map[string][]string{
-		"healthy-addresses": {"nothing is wrong"}, // other offsets were committed just now
-		"harmed-addresses":  {"group shipping", "nothing is wrong"},
+		"healthy-addresses": {"waits for the next group offset sync"}, // other offsets were committed just now
+		"harmed-addresses":  {"group shipping", "waits for the next group offset sync"},
 		"lagging-addresses": {"does not match", "KAFKA-15905", "the group is new"},
 	} {
 		r := wantVerdict(t, name, connectSnapshot(t, name), finding.VerdictUnknown)

@@ -71,7 +71,25 @@ func decidingFlag(row flow.GroupPartition) (advice, flag string) {
 	case f.MsSincePreviousSnapshot() >= waitMs:
 		return "Add " + repair.DeploymentPhrasesFor(f).LogLocation + ":", "mm2.log"
 	}
-	return "See whether it comes within its deadline:", "--observe " + (time.Duration(waitMs) * time.Millisecond).String()
+	return "Watch whether MirrorMaker 2 " + awaitedWork(row) + " in time:", "--observe " + (time.Duration(waitMs) * time.Millisecond).String()
+}
+
+// awaitedWork says what the partition waits for.
+func awaitedWork(row flow.GroupPartition) string {
+	if row.TargetPartition().Known() && outcome.IsReplicationStalled(row) {
+		return "replicates the waiting records"
+	}
+	switch outcome.GapOf(row) {
+	case outcome.NoTargetPartition:
+		return "creates the target partition"
+	case outcome.NoOffsetSync:
+		return "writes an offset sync"
+	case outcome.NoCheckpointsTopic, outcome.NoCheckpoint:
+		return "writes a checkpoint"
+	case outcome.UncommittedCheckpoint:
+		return "commits the checkpoint"
+	}
+	return "makes progress"
 }
 
 // guess is an everyday cause of a gap, and whether the facts allow it.
@@ -143,14 +161,15 @@ func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 	harmful := bugs.HarmfulGroups(f, codes.TargetBehindCheckpoint)
 	return []guess{
 		{len(harmful) > 0, "the negative offset of group " + flow.JoinTruncated(harmful, 3) + " stops the commits"},
-		{mayWork, "nothing is wrong, and the next group offset sync commits the checkpoint"},
+		{mayWork, "the checkpoint waits for the next group offset sync"},
 		{mayBeOff && !mayWork, mm2.KeySyncGroupOffsetsEnabled + " is false, which is the default"},
 		{!mayWork && clues.MayBeLostInRestart(row), "a restart has lost the checkpoint of this lagging group, as before 3.7.1 (KAFKA-15905)"},
 		{row.HasRunOnTarget(), "the group had members on " + f.Target + " until a moment ago"},
 		{!mayWork && mayHaveStopped, f.Target + " rejects the commit, or the checkpoint task has stopped"},
 		{isPassedOver && mayDenyByACL(f.Dst), "an ACL on " + f.Target + " denies MirrorMaker 2 Read on group " + row.Group + " or on " + row.TargetTopicName},
 		{isPassedOver, f.Target + " rejects the commit for a reason that MirrorMaker 2 logs"},
-		{mayWork && mayHaveStopped, "group offset sync has stopped since its last commit"},
+		{mayWork && mayBeOff, "group offset sync has stopped, or was turned off, since its last commit"},
+		{mayWork && mayHaveStopped && !mayBeOff, "group offset sync has stopped since its last commit"},
 	}
 }
 

@@ -64,7 +64,7 @@ func checkRecordsBeforeStart(row flow.GroupPartition, b *Bounds) (missing *findi
 	if !ok || from >= start.Upstream || compared == nil && b.lowKnown && !b.isOnlyConfirmed {
 		return nil, ""
 	}
-	why = fmt.Sprintf("it has yet to consume offsets %d to %d of %s-%d, which %s passed without an offset sync (as with start offsets)",
+	why = fmt.Sprintf("it has yet to consume offsets %d to %d of %s-%d, and %s has no offset sync for them",
 		from, start.Upstream-1, row.Topic, row.Part, f.Name())
 	if compared == nil || !compared.Exact || compared.SourceOffset != b.SourceOffset {
 		why += fmt.Sprintf("; %s may have these records already, or lack them", f.Target)
