@@ -206,7 +206,7 @@ func (p offsetAhead) likelyReason() string {
 	case offsetbounds.MayBeCopiedFromSource(row):
 		return "It was probably copied from " + f.Source + " without translation"
 	case p.isBeyondLogEnd():
-		return "It is left over from a wrong checkpoint, or from a longer target topic"
+		return "It was set by hand, or is left over from a wrong checkpoint or a longer target topic"
 	case hasFreshCommitWithoutMembers(row):
 		return "It is new, so a consumer that uses assign() may also run on " + f.Target
 	case p.isAtHome:
