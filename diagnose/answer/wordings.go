@@ -59,7 +59,7 @@ var wordings = map[finding.Code]wording{
 	codes.GroupTypeNotTranslated:        {headline: "MirrorMaker 2 ignores the type of {group}"},
 
 	codes.GroupOffsetSyncDisabled: {"group offset sync is off", "sync is off"},
-	codes.GroupActiveOnTarget:     {"a consumer on {target} blocks the offset sync of {group}", "members on target"},
+	codes.GroupActiveOnTarget:     {"a consumer on {target} blocks the offset sync of {group}", "runs on target"},
 	codes.TargetAheadOfCheckpoint: {"{group} {is|are} ahead of {its|their} checkpoints on {target}", "offset is ahead"},
 	codes.TargetBehindCheckpoint:  {"the checkpoints of {group} are not committed on {target}", "commit is overdue"},
 	codes.GroupTypeConflict:       {headline: "{group} {has|have} an incompatible group type on {target}"},
@@ -78,7 +78,7 @@ var wordings = map[finding.Code]wording{
 	codes.GroupHomeUnknown:        {headline: "it is not known where {group} {lives|live}"},
 	codes.ReplayPending:           {headline: "{group} skipped records that were not replayed"},
 
-	codes.NegativeLag:              {"{group} {is|are} beyond the log end offset on {target}", "past the log end"},
+	codes.NegativeLag:              {"{group} {is|are} beyond the log end offset on {target}", "beyond the log"},
 	codes.TooManyDuplicates:        {"{group} would get more duplicates than allowed", "offset far behind"},
 	codes.OffsetCopiedUntranslated: {"{group} {has|have} untranslated offsets on {target}", "not translated"},
 	codes.WouldSkipRecords:         {"{group} would skip records on {target}", "offset too high"},
