@@ -19,12 +19,7 @@ var offsetOfExpiredCommit = check.Check{Code: codes.WouldSkipRecords}.OnGroup(fi
 
 // findOffsetsOfExpiredCommits reports the target offsets that skip records unless the group's commit on the source has expired.
 func findOffsetsOfExpiredCommits(f *flow.Flow, group string) check.Problem {
-	var p offsetsWithoutCommit
-	for _, u := range outcome.UncommittedOf(f)[group] {
-		if u.IsStale() && u.Effect == uncommitted.SkipsUnlessExpired {
-			p.rows, p.skipped = append(p.rows, u.Row), p.skipped.Plus(u.Skipped)
-		}
-	}
+	p := staleOffsetsWhere(f, group, func(u outcome.Uncommitted) bool { return u.Effect == uncommitted.SkipsUnlessExpired })
 	if len(p.rows) == 0 {
 		return nil
 	}

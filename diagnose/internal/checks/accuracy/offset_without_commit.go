@@ -21,14 +21,19 @@ var offsetWithoutCommit = check.Check{Code: codes.WouldSkipRecords}.OnGroup(find
 
 // findOffsetsWithoutCommit reports the target offsets that skip records in partitions in which the group has no commit on the source.
 func findOffsetsWithoutCommit(f *flow.Flow, group string) check.Problem {
-	var p offsetsWithoutCommit
-	for _, u := range outcome.UncommittedOf(f)[group] {
-		if u.IsStale() && u.Decide().IsFault() {
-			p.rows, p.skipped = append(p.rows, u.Row), p.skipped.Plus(u.Skipped)
-		}
-	}
+	p := staleOffsetsWhere(f, group, func(u outcome.Uncommitted) bool { return u.Decide().IsFault() })
 	if len(p.rows) == 0 {
 		return nil
+	}
+	return p
+}
+
+// staleOffsetsWhere collects those of a group's stale target offsets that match, with the records that they skip.
+func staleOffsetsWhere(f *flow.Flow, group string, matches func(outcome.Uncommitted) bool) (p offsetsWithoutCommit) {
+	for _, u := range outcome.UncommittedOf(f)[group] {
+		if u.IsStale() && matches(u) {
+			p.rows, p.skipped = append(p.rows, u.Row), p.skipped.Plus(u.Skipped)
+		}
 	}
 	return p
 }
