@@ -81,7 +81,8 @@ func TestDemoTellsTheStoryInThreeScreens(t *testing.T) {
 	}
 	for i, want := range []struct{ command, content string }{
 		{"diagnose mm2.properties", `(?s)MM2D-301.*no usable offset`},
-		{"diagnose mm2.properties --group app-00", `(?s)Fix +1. set in mm2.properties:\s+a->b.sync.group.offsets.enabled = true.*checkpoint +3533 +3369.*target commit +none`},
+		{"diagnose mm2.properties --group app-00", `(?s)Fix +1. set in mm2.properties:\s+a->b.sync.group.offsets.enabled = true` +
+			`.*checkpoint +3533 +3369.*target commit +none`},
 		{"translate mm2.properties", `(?s)33 offsets to set on b.*Skipped: 0, proved`},
 	} {
 		command, output, _ := strings.Cut(screens[i], "\n")

@@ -139,7 +139,8 @@ func TestCommitOfOppositeFlowIsNoProgress(t *testing.T) {
 		if (found != nil) != c.isReported || c.isReported != (r.Groups[0].Outcome == finding.OutcomeUnknown) {
 			t.Fatalf("%s: %s, %s", name, r.Groups[0].Outcome, flows.IndexSeverities(r))
 		}
-		if want := []string{"a->b.emit.heartbeats.enabled"}; found != nil && (r.Summary.Verdict != finding.VerdictBroken || !slices.Equal(settingsOf(found), want)) {
+		want := []string{"a->b.emit.heartbeats.enabled"}
+		if found != nil && (r.Summary.Verdict != finding.VerdictBroken || !slices.Equal(settingsOf(found), want)) {
 			t.Errorf("%s: %s, and the fix sets %q", name, r.Summary.Verdict, settingsOf(found))
 		}
 		readsCheckpoints := func(step finding.FixStep) bool { return strings.Contains(step.Command, "checkpoints.internal") }

@@ -66,7 +66,8 @@ func TestFixOfRecreatedTargetSaysWhomItLeavesOut(t *testing.T) {
 
 	r, _ = Run(recordedOutcome(t, "target-recreated", "dispatch"), Options{})
 	fd := flows.FindingOf(r, "MM2D-106")
-	if !strings.HasSuffix(fd.Cause, "Of the selected groups, the rewind still affects dispatch") || !strings.Contains(fd.Fixes[0].Text, "leaves out driver-cache.") {
+	if !strings.HasSuffix(fd.Cause, "Of the selected groups, the rewind still affects dispatch") ||
+		!strings.Contains(fd.Fixes[0].Text, "leaves out driver-cache.") {
 		t.Errorf("for dispatch: cause %q, fix %q", fd.Cause, fd.Fixes[0].Text)
 	}
 }

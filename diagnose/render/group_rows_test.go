@@ -220,7 +220,8 @@ func TestTableOfGroupsKnowsOfAStop(t *testing.T) {
 
 func TestBriefHasTheCommandOfASingleStep(t *testing.T) {
 	var b bytes.Buffer
-	if err := WriteBrief(&b, diagnoseLivedIn(t, "backfill-and-excluded-topic"), Options{}); err != nil || !strings.Contains(b.String(), " --state-out state.json --yes\n") {
+	err := WriteBrief(&b, diagnoseLivedIn(t, "backfill-and-excluded-topic"), Options{})
+	if err != nil || !strings.Contains(b.String(), " --state-out state.json --yes\n") {
 		t.Errorf("%v:\n%s", err, &b)
 	}
 }

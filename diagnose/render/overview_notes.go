@@ -90,7 +90,8 @@ func (p *printer) describeWaysToOtherRows() (notes []string) {
 	case has(isExcluded):
 		notes = append(notes, "If a failover needs what is excluded, --group NAME shows the fix.")
 	}
-	if hasHeadline && p.report.Summary.Verdict != finding.VerdictBroken && has(func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }) {
+	awaitsOffset := func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }
+	if hasHeadline && p.report.Summary.Verdict != finding.VerdictBroken && has(awaitsOffset) {
 		notes = append(notes, "Do not fail over while a group has no offset yet.")
 	}
 	if lead != nil && len(lead.Fixes) > 0 && p.recordsCommand() != "" {

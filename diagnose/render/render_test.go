@@ -138,7 +138,8 @@ func TestSummary(t *testing.T) {
 func TestBriefGolden(t *testing.T) {
 	for _, name := range []string{"broken", "healthy", "unknown", "many", "hostile"} {
 		var b bytes.Buffer
-		if err := WriteBrief(&b, reports[name](), Options{Screen: term.Screen{Unicode: true}}); err != nil || strings.Count(b.String(), "\n")-strings.Count(b.String(), "\n- ") > 10 {
+		err := WriteBrief(&b, reports[name](), Options{Screen: term.Screen{Unicode: true}})
+		if err != nil || strings.Count(b.String(), "\n")-strings.Count(b.String(), "\n- ") > 10 {
 			t.Errorf("%s: more than ten lines beside the rows, or %v", name, err)
 		}
 		golden.Check(t, "testdata/"+name+".brief", b.Bytes())
