@@ -48,8 +48,7 @@ func (p *printer) sayLeadingFix(s *statements, x *finding.Fix) {
 		s.add(statement{label: term.LabelFix, steps: x})
 		s.say(term.LabelFix, p.prose(strings.TrimSpace(rest)))
 	default:
-		before, after, _ := strings.Cut(text, x.Parts.Confirmation)
-		s.add(statement{label: term.LabelFix, text: p.prose(before + strings.TrimSpace(after)), steps: x})
+		s.add(statement{label: term.LabelFix, text: p.prose(x.TextWithout(x.Parts.Alternative, x.Parts.Confirmation)), steps: x})
 	}
 	switch {
 	case !isShownAsScript(x) || p.showsAllCommands:

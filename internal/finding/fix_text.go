@@ -17,8 +17,12 @@ func (f *Fix) AddCaution(text string) {
 	f.Parts.Caution = strings.TrimSpace(text + " " + f.Parts.Caution)
 }
 
-// TextWithout returns the text without one of its Parts.
-func (f *Fix) TextWithout(part string) string {
-	before, after, _ := strings.Cut(f.Text, part)
-	return strings.TrimSpace(strings.TrimSpace(before) + after)
+// TextWithout returns the text without some of its Parts.
+func (f *Fix) TextWithout(parts ...string) string {
+	text := f.Text
+	for _, part := range parts {
+		before, after, _ := strings.Cut(text, part)
+		text = strings.TrimSpace(strings.TrimSpace(before) + " " + strings.TrimSpace(after))
+	}
+	return text
 }
