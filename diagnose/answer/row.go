@@ -110,6 +110,9 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	if cause != nil && cause.Code == codes.GroupActiveOnTarget && !g.Moved {
 		row.countReadOnTarget()
 	}
+	if row.Effect == MayHaveMoved && asksWhetherMoved(cause) {
+		row.Effect, row.Harm, row.Count = MaySkip, MayLoseRecords, &finding.CountRange{Max: g.SkippedIfTest.Max}
+	}
 	row.isStoppedByFinding = g.IsStopped && cause != nil && isOfWholeFlow(cause)
 	if isStopped || row.isStoppedByFinding {
 		row.Harm = min(row.Harm, HasStopped)
@@ -146,9 +149,14 @@ func (row *Row) countReadOnTarget() {
 	}
 }
 
+// asksWhetherMoved takes the warning of a group that appears to have moved, which may be nil.
+func asksWhetherMoved(cause *finding.Finding) bool {
+	return cause != nil && (cause.Code == codes.GroupActiveOnTarget || cause.Code == codes.TargetAheadOfCheckpoint)
+}
+
 func stateWithoutCause(g *finding.GroupOutcome, row Row) State {
 	switch {
-	case row.Effect == LacksTopic:
+	case row.Effect == LacksTopic, row.Effect == MayHaveMoved && !g.SkippedIfTest.IsZeroCount():
 		return Neutral
 	case g.Outcome == finding.OutcomeDuplicates:
 		return Degraded

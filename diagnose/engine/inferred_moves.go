@@ -2,7 +2,9 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -10,10 +12,16 @@ import (
 
 // nameInferredMoves adds to the summary what is at stake if a move that nobody has confirmed was a test.
 func nameInferredMoves(r *finding.Report) {
-	var groups []string
+	var groups, shownAsSkips []string
+	for _, row := range answer.Of(r).Rows {
+		if row.Effect == answer.MaySkip {
+			shownAsSkips = append(shownAsSkips, row.Groups...)
+		}
+	}
 	skipped := finding.CountBetween(0, 0)
 	for _, g := range r.Groups {
-		if isInOutcome := outcome.Rank(g.Outcome) >= outcome.Rank(finding.OutcomeUnknown); g.SkippedIfTest != nil && !isInOutcome {
+		isInOutcome := outcome.Rank(g.Outcome) >= outcome.Rank(finding.OutcomeUnknown)
+		if g.SkippedIfTest != nil && !isInOutcome && !slices.Contains(shownAsSkips, g.Group) {
 			groups = append(groups, g.Group)
 			skipped.Add(g.SkippedIfTest)
 		}

@@ -5,9 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -65,6 +67,31 @@ func TestSkipsOfAMovedGroupAreKnownOnlyFromItsStart(t *testing.T) {
 		moved := r.Groups[slices.IndexFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Group == s.Flows[0].Moves.OnTarget[0] })]
 		if !moved.Moved || moved.Skipped.String() != c.want || r.Summary.Verdict != finding.VerdictHealthy {
 			t.Errorf("%s: %s, moved = %t, %s skipped; want %s", name, r.Summary.Verdict, moved.Moved, moved.Skipped, c.want)
+		}
+	}
+}
+
+// The application may be stuck on the source while a test consumer has its ID on the target. That looks like a move.
+func TestNamedGroupThatOnlyAppearsToHaveMovedIsNotHealthy(t *testing.T) {
+	for name, c := range map[string]struct {
+		groups  []string
+		home    string
+		verdict finding.Verdict
+		effect  answer.Effect
+		state   answer.State
+	}{
+		"not named":           {nil, "", finding.VerdictHealthy, answer.MayHaveMoved, answer.Neutral},
+		"named":               {[]string{"billing"}, "", finding.VerdictDegraded, answer.MaySkip, answer.Degraded},
+		"named, and declared": {[]string{"billing"}, "b", finding.VerdictHealthy, answer.HasMoved, answer.OK},
+	} {
+		s := steadyFlow(t, "3.9.1", 0)
+		moveBilling(s)
+		target, _ := billingOn(s, 1)
+		target.State, s.Scope.Groups = snapshot.KnownFact(kafka.StateStable), c.groups
+		s.Scope.Homes = snapshot.DeclaredHomes{{Matches: func(string) bool { return c.home != "" }, Clusters: []string{c.home}}}
+		r, _ := Run(s, Options{})
+		if row := answer.Of(r).Rows[0]; r.Summary.Verdict != c.verdict || row.Effect != c.effect || row.State != c.state {
+			t.Errorf("%s: %s, with the row %+v", name, r.Summary.Verdict, row)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // addRiskOfTest takes the prediction for a group that has moved. A test beside a stopped application leaves the same traces
@@ -20,10 +21,17 @@ func (p *Prediction) addRiskOfTest(row flow.GroupPartition) {
 	p.setUndetermined("committed.target", explainPossibleMove(row, row.TargetOffset().OrZero()))
 }
 
-// MayHaveBeenTest reports whether a move is only inferred, its consumers have stopped, and a test would cause a skip.
+// MayHaveBeenTest reports whether a move is only inferred, a test would cause a skip, and the operator should settle which it was.
+// That is so once its consumers have stopped. While they run, it takes a group that was named, because a migration has many
+// such groups, and a flow that still syncs it, which is a risk after a real move too (KAFKA-19794).
 func MayHaveBeenTest(row flow.GroupPartition) bool {
-	p := Predict(row)
-	return p.Moved && p.Outcome == finding.OutcomeUnknown && !p.SkippedIfTest.IsUnknown() && !row.ActiveOnTarget()
+	f, p := row.Flow, Predict(row)
+	if !p.Moved || p.SkippedIfTest.IsUnknown() || p.SkippedIfTest.IsZeroCount() {
+		return false
+	}
+	hasStopped := p.Outcome == finding.OutcomeUnknown && !row.ActiveOnTarget()
+	isNamed := len(f.Model.Snap.Scope.Groups) > 0
+	return hasStopped || isNamed && !residence.IsBeingLeft(f) && f.IsGroupOffsetSyncOn() != tristate.No
 }
 
 // isStillConsumedOnTarget allows for consumers that use assign(), and so never are members.

@@ -118,17 +118,21 @@ func (p movedGroup) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	return fixes
 }
 
-// possibleTest is a move that only the clusters suggest, whose consumers have stopped on the target too.
+// possibleTest is a move that only the clusters suggest.
 type possibleTest struct{ move movedGroup }
 
 func (p possibleTest) Finding() *finding.Finding {
 	row, f := p.move.row, p.move.row.Flow
+	runsOn := "only on " + f.Target
+	if outcome.Predict(row).Outcome == finding.OutcomeUnknown {
+		runsOn = "on neither"
+	}
 	fd := &finding.Finding{
 		Severity: finding.Warning,
 		Kind:     "moved, or tested",
 		Title:    "The group has moved, or a test has raised its offsets on the target",
-		Cause: fmt.Sprintf("its consumers have read further on %s than on %s, and now it runs on neither. A move and a test "+
-			"leave the same traces, and MirrorMaker 2 never lowers an offset", f.Target, f.Source),
+		Cause: fmt.Sprintf("its consumers have read further on %s than on %s, and now it runs %s. A move and a test "+
+			"leave the same traces, and MirrorMaker 2 never lowers an offset", f.Target, f.Source, runsOn),
 		Consequence: "If that was a test, a failover skips what the test has consumed.",
 	}
 	addGroupStateEvidence(fd, f.Dst, row.Group)
