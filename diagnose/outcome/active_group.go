@@ -49,6 +49,7 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 			bounds := offsetbounds.Of(row, sourceOffset)
 			out.Duplicates = bounds.DuplicatesIfResumedAt(stored.Offset)
 			if bounds.IsExceededBy(stored.Offset) && row.IsRunningOnSource() {
+				out.HasReadAhead = true
 				out.Skipped = finding.CountBetween(0, *bounds.SkippedIfResumedAt(stored.Offset).Max)
 				out.setUndetermined("committed.target", fmt.Sprintf("it runs on both clusters, and is further ahead on "+
 					"%s. It skips %s, unless its consumers there have processed them",

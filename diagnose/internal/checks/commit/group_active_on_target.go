@@ -45,11 +45,7 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 	return p
 }
 
-// hasReadAhead reports whether the members on the target are provably past a group that still runs on the source.
-func hasReadAhead(row flow.GroupPartition) bool {
-	failover := outcome.Predict(row)
-	return failover.Outcome == finding.OutcomeUnknown && !failover.Skipped.IsUnknown() && !failover.Skipped.IsZeroCount()
-}
+func hasReadAhead(row flow.GroupPartition) bool { return outcome.Predict(row).HasReadAhead }
 
 // pendingCommit is an offset that MirrorMaker 2 would commit on the target.
 type pendingCommit struct {
