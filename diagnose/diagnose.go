@@ -126,7 +126,7 @@ const defaultConfirmAfter = 1500 * time.Millisecond
 
 // diagnoseOnce runs the checks, and takes further snapshots while errors need confirmation. If previous is not nil, it
 // is an earlier diagnosis: new snapshots are compared with previous.Snapshot, and errors that previous already reported
-// need no further confirmation.
+// need no further confirmation. The groups that --group leaves out are still read if only they can show a stop.
 func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous *Result) (*Result, error) {
 	if !s.IsLive() && (o.CompareRecords != nil || o.WaitTimeout > 0) {
 		return nil, problem.Usagef("--records and --wait need a connection to the clusters, but this input is read offline; remove these flags")
@@ -160,7 +160,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 	}
 	r, rechecks := engine.Run(snap, opts)
 	if previous != nil && isSubset(errorKeys(r), errorKeys(previous.Report)) {
-		rechecks = nil
+		rechecks = slices.DeleteFunc(rechecks, func(a flow.RecheckRequest) bool { return !a.NeedsAllGroups })
 	}
 	if wantsFirst := func(a flow.RecheckRequest) bool { return a.CompareWithFirstSnapshot }; o.ObserveInterval > 0 && s.IsLive() && slices.ContainsFunc(rechecks, wantsFirst) {
 		s.Progress("rechecking target topics that did not grow")

@@ -146,9 +146,9 @@ func otherGroupRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 }
 
 // stopRechecks requests the groups that --group leaves out, unless the selected ones show MirrorMaker 2 at work. A group with
-// nothing outstanding looks the same whether or not the flow has stopped. A command that keeps polling does not pay for that.
+// nothing outstanding looks the same whether or not the flow has stopped.
 func (e *engine) stopRechecks(r *finding.Report) []flow.RecheckRequest {
-	if e.model.LagHistory != nil || r.MaxSeverity() == finding.Error {
+	if r.MaxSeverity() == finding.Error {
 		return nil
 	}
 	for _, f := range e.model.Flows {
