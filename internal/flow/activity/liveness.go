@@ -62,11 +62,15 @@ func detectLiveness(f *flow.Flow) (p Liveness, why string) {
 }
 
 // HeartbeatAgeAndIntervalMs returns a lower bound for the age of the last heartbeat, and the heartbeat interval, both in ms. It corrects for clock
-// skew if the previous snapshot saw an earlier heartbeat. ok is false on Kafka Connect, and if heartbeats are unknown or disabled.
+// skew if the previous snapshot saw an earlier heartbeat. ok is false on Kafka Connect, and if heartbeats are unknown, disabled, or
+// have ended on their own.
 func HeartbeatAgeAndIntervalMs(f *flow.Flow) (elapsed, interval int64, ok bool) {
 	interval = 1000 * f.SecondsSetting(flow.HeartbeatConnectorClass, flow.KeyHeartbeatInterval, 1)
 	beat, st := f.LastHeartbeat.Get()
 	if on, _, told := f.BoolSetting(flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); st != snapshot.Known || f.RunsOnConnect() || told && !on {
+		return 0, interval, false
+	}
+	if hasOutlivedHeartbeats(f, interval) {
 		return 0, interval, false
 	}
 	elapsed = f.Model.SnapshotStartMs - max(beat, LastStartTime(f)) // count from MirrorMaker 2's last start if it has sent no heartbeat since
@@ -82,6 +86,13 @@ func HeartbeatAgeAndIntervalMs(f *flow.Flow) (elapsed, interval int64, ok bool) 
 		elapsed = max(elapsed, f.MsSincePreviousSnapshot())
 	}
 	return elapsed, interval, true
+}
+
+// hasOutlivedHeartbeats reports whether the other connectors went on writing when heartbeats were long overdue. Then only the
+// heartbeat connector has failed or was deleted, which harms no group.
+func hasOutlivedHeartbeats(f *flow.Flow, interval int64) bool {
+	overdueAt := max(f.Model.WriteTime(f.LastHeartbeat.OrZero()), LastStartTime(f)) + SuspectAfterMs + 10*interval
+	return max(lastWriteOfSourceTasks(f).At, LastCheckpoint(f).At) > overdueAt
 }
 
 // LastStartTime returns when any connector or task last entered RUNNING, in Unix ms, or 0 if unknown.
