@@ -152,6 +152,9 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 		}
 	})
 	c.eachFlow(s.UnselectedFlows, func(f *snapshot.Flow) { c.readSyncsOfReturnedTopics(ctx, f) })
+	for i := range flows {
+		adoptSourceNaming(&flows[i])
+	}
 	c.chooseTopics(flows)
 	c.dateUnmatchedOffsets(flows)
 	var background sync.WaitGroup // commit times take three round trips but can be read in any order, so they are read in the background

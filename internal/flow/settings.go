@@ -285,7 +285,7 @@ func (f *Flow) SettingEquals(connector, key, value string) tristate.Value {
 	return tristate.Unknown
 }
 
-// PolicyOf returns the replication policy in the settings of one connector. The flow's own is the checkpoint connector's.
+// PolicyOf returns the replication policy in the settings of one connector.
 func (f *Flow) PolicyOf(connector string) (mm2.Policy, bool) {
 	class, known := f.Setting(connector, mm2.KeyPolicyClass).Value()
 	if !known {
