@@ -61,7 +61,9 @@ func (e *engine) chains(own, returned [][]assessedPartition, findings []finding.
 func quotedSubjects(findings []finding.Finding) map[subjectKey][]int {
 	quoted := map[subjectKey][]int{}
 	for i := range findings {
-		if fd := &findings[i]; fd.Severity >= finding.Warning && fd.Subject.Group != "" && fd.Subject.Topic != "" {
+		fd := &findings[i]
+		namesPartition := fd.Subject.Group != "" && fd.Subject.Topic != "" && fd.Code != codes.GroupOffsetSyncDisabled // that cause is a setting
+		if fd.Severity >= finding.Warning && namesPartition {
 			quoted[subjectKeyOf(fd)] = append(quoted[subjectKeyOf(fd)], i)
 		}
 	}

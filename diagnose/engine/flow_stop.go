@@ -28,7 +28,7 @@ type flowStop struct {
 var stopCodes = []finding.Code{
 	codes.SourceConnectorNotWorking, codes.OffsetSyncsDisabled, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.LocationMismatch,
 	codes.CheckpointConnectorNotWorking, codes.CheckpointsMissing, codes.CheckpointsEmpty, codes.CheckpointsOnWrongCluster,
-	codes.StoreLoadFailed, codes.GroupOffsetSyncDisabled,
+	codes.CheckpointTopicUnknown, codes.StoreLoadFailed, codes.GroupOffsetSyncDisabled,
 }
 
 // stopOfSymptom has the findings on a group that show a stop of the flow if the job does nothing for other groups either.
@@ -49,7 +49,7 @@ func (e *engine) findStop(f *flow.Flow, rows []assessedPartition) (stop flowStop
 	stop.known = e.knownStop(f)
 	isIdle := outcome.HasIdleJob(f)
 	if stop.known != nil || isIdle {
-		stop.atHome = groupsAtHome(rows)
+		stop.atHome = groupsAtHome(rows, stop.known)
 	}
 	isOtherAndRead := func(g snapshot.Group) bool { return !f.IsGroupSelected(g.ID) && len(g.Offsets.OrZero()) > 0 }
 	if !isIdle || len(stop.atHome) == 0 || !slices.ContainsFunc(f.Src.Groups().OrZero(), isOtherAndRead) {
@@ -107,12 +107,15 @@ func (c *candidate) stopsFlow() bool {
 	return slices.Contains(stopCodes, fd.Code)
 }
 
-// groupsAtHome returns the groups that may consume on the source again, and rely on the flow for their offsets.
-func groupsAtHome(rows []assessedPartition) map[string]bool {
+// groupsAtHome returns the groups that may consume on the source again, and rely on what has stopped for their offsets. known may be nil.
+func groupsAtHome(rows []assessedPartition, known *candidate) map[string]bool {
 	groups := map[string]bool{}
 	for i := range rows {
 		row, result := rows[i].partition, rows[i].result
 		isUnused := result.Outcome == finding.OutcomeExcluded || result.Resume.IsBelowLogStart
+		if known != nil && isOfOtherPath(known.finding, row) {
+			continue
+		}
 		if !groups[row.Group] && !isUnused && !result.Resume.Moved && (row.Part < 0 || !offsetbounds.KeepsUp(row)) {
 			groups[row.Group] = true
 		}

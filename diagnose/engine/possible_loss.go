@@ -41,7 +41,7 @@ func describeConditionsOfResuming(groups []finding.GroupOutcome) (cautions []str
 		}
 	}
 	if len(assuming) > 0 {
-		cautions = append(cautions, "nothing is skipped unless the target has other producers, for "+flow.JoinTruncated(sorted.Set(assuming), 3))
+		cautions = append(cautions, "the result for "+flow.JoinTruncated(sorted.Set(assuming), 3)+" assumes that only MirrorMaker 2 writes to the target topics")
 	}
 	if len(lacking) > 0 {
 		cautions = append(cautions, "of the unconsumed records, "+flow.JoinTruncated(lacking, 3))

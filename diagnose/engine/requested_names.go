@@ -105,7 +105,7 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 			fd.Cause += "; " + f.Target + " has a group of that name"
 			fd.Consequence = "There is nothing to translate: on " + f.Target + " the group keeps the offsets that it has."
 			text := fmt.Sprintf("If the group has moved to %s, leave it out of --group. Otherwise check its name, and whether its "+
-				"offsets expired on %s.", f.Target, f.Source)
+				"offsets on %s have expired, or were deleted with their topic.", f.Target, f.Source)
 			fd.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: text}}
 			fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "on " + f.Target, Value: string(g.State.ValueOr(""))})
 			break

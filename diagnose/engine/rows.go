@@ -171,7 +171,10 @@ func isOfOtherPath(f *finding.Finding, row flow.GroupPartition) bool {
 	case codes.OffsetSyncRewound:
 		return syncs.HasPassedSyncRewind(row)
 	case codes.SourceConnectorNotWorking:
-		return activity.StatusOf(row.Flow).IsReplicationDown() && !activity.StatusOf(row.SourceConnector()).IsReplicationDown()
+		isOfOtherConnector := activity.StatusOf(row.Flow).IsReplicationDown() && !activity.StatusOf(row.SourceConnector()).IsReplicationDown()
+		return isOfOtherConnector || activity.HasOutlivedFailedTasks(row)
+	case codes.RecordsRejected:
+		return activity.HasOutlivedFailedTasks(row)
 	case codes.RecordsArriveTwice:
 		return len(row.Flow.SourceConnectorsOf(row.Topic)) == 1
 	}

@@ -529,7 +529,7 @@ func TestRecordsDecideWhetherAnOffsetIsTooHigh(t *testing.T) {
 	}
 	runCheckCases(t, 303, []checkCase{
 		{name: "by the syncs", change: betweenSyncs, want: finding.Info, inCause: "do not show"},
-		{name: "by the records", want: finding.Error, inCause: "should have at most 580", change: func(s *snapshot.Snapshot) {
+		{name: "by the records", want: finding.Error, inCause: "belongs at 580 or below", change: func(s *snapshot.Snapshot) {
 			betweenSyncs(s)
 			s.Flows[0].RecordComparisons = []snapshot.RecordComparison{{Group: "billing", Topic: "orders", SourceOffset: 700, TargetOffset: new(int64(580)), Exact: true,
 				Impacts: []snapshot.ResumeImpact{{TargetOffset: 600, Skipped: 20}}}}

@@ -12,12 +12,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
 )
 
-// staleOffsets returns the partitions in which a group has no commit on the source, and a target offset that may skip records.
+// staleOffsets returns the partitions in which a group has no commit on the source, and a target offset that may skip
+// records, or no target partition.
 func staleOffsets(f *flow.Flow) (stale []outcome.Uncommitted) {
 	byGroup := outcome.UncommittedOf(f)
 	for _, group := range slices.Sorted(maps.Keys(byGroup)) {
 		for _, u := range byGroup[group] {
-			if u.IsStale() {
+			if u.HasOutcome() {
 				stale = append(stale, u)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -32,7 +33,7 @@ func (e *engine) addFixes(r *reported, all []*reported) {
 	}
 	if winner.strength == wrongSetting {
 		r.Fixes = withModeAndWaitOf(reviewedFileFixes(r.flow(), winner.fileFixes), rendered)
-		if r.isOpen() && len(r.Fixes) > 0 {
+		if addsNothing := r.isOpen() || r.Code == codes.GroupOffsetSyncDisabled; addsNothing && len(r.Fixes) > 0 {
 			return
 		}
 	}

@@ -140,7 +140,7 @@ func assessReplication(row flow.GroupPartition) (Assessment, bool) {
 	case snapshot.Unknown:
 		return unknownAt(finding.StageReplication, "targetTopic", target.Reason()), true
 	case snapshot.Absent:
-		return blockedAt(finding.StageReplication, "no target topic or partition on "+f.Target), true
+		return blockedAt(finding.StageReplication, describeMissingPartition(row)), true
 	}
 	syncs := row.SyncSummary()
 	switch {
@@ -266,4 +266,11 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Why: why})
 	}
 	return pendingAt(stage, "the first checkpoint is pending")
+}
+
+func describeMissingPartition(row flow.GroupPartition) string {
+	if f := row.Flow; f.Dst.Topic(row.TargetTopicName) != nil {
+		return fmt.Sprintf("partition %d of %s does not exist on %s", row.Part, row.TargetTopicName, f.Target)
+	}
+	return fmt.Sprintf("the topic %s does not exist on %s", row.TargetTopicName, row.Flow.Target)
 }

@@ -61,9 +61,13 @@ func outcomeText(g *finding.GroupOutcome, worst *finding.PartitionResult) string
 		if w.SkippedIfLatest == nil {
 			return "has no usable offset on " + target + ": auto.offset.reset decides where it starts"
 		}
-		return fmt.Sprintf("has no usable offset on %s, so it would skip %s with auto.offset.reset=latest, or "+
+		where, there := "on "+target, ""
+		if g.Affected < g.Partitions {
+			where, there = fmt.Sprintf("on %s in %d of %d partitions", target, g.Affected, g.Partitions), "there "
+		}
+		return fmt.Sprintf("has no usable offset %s, so %sit would skip %s with auto.offset.reset=latest, or "+
 			"receive %s with auto.offset.reset=earliest",
-			target, w.SkippedIfLatest.WithNoun("record"), w.DuplicatesIfEarliest.WithNoun("duplicate"))
+			where, there, w.SkippedIfLatest.WithNoun("record"), w.DuplicatesIfEarliest.WithNoun("duplicate"))
 	case finding.OutcomeRecordsMissing:
 		if w.LacksState {
 			return fmt.Sprintf("would resume on %s with empty state stores, because %s", target, w.Why)

@@ -25,14 +25,30 @@ type Uncommitted struct {
 	decidesOutcome bool
 }
 
-// IsStale reports whether the group's offset on the target skips records or may do so, and thus has an outcome of its own.
+// IsStale reports whether the group's offset on the target skips records or may do so.
 func (u Uncommitted) IsStale() bool {
 	return u.decidesOutcome && u.Effect.IsStale()
 }
 
-// Decide returns the outcome of a stale offset.
+// HasOutcome reports whether the partition has an outcome of its own, although the group has no commit in it.
+func (u Uncommitted) HasOutcome() bool { return u.IsStale() || u.awaitsPartition() }
+
+// awaitsPartition reports whether the partition was added on the source, and has records that the target lacks so far.
+func (u Uncommitted) awaitsPartition() bool {
+	row := u.Row
+	isAdded := row.TargetPartition().Absent() && row.Flow.Dst.Topic(row.TargetTopicName) != nil
+	return isAdded && u.Skipped.Max > 0 && isJudgedAsStandby(row)
+}
+
+// Decide returns the outcome of a partition that has one.
 func (u Uncommitted) Decide() Decision {
 	row, offset := u.Row, u.Row.TargetOffset().OrZero()
+	if u.awaitsPartition() {
+		why := describeMissingPartition(row)
+		resume := &finding.ResumePoint{Why: why, DueSeconds: row.Flow.TopicDiscoveryDeadlineMs() / 1000}
+		resume.Unreplicated = finding.CountBetween(0, u.Skipped.Max)
+		return Decision{Assessment: pendingAt(finding.StageReplication, why), row: row}.with(finding.OutcomePending, resume)
+	}
 	resume := &finding.ResumePoint{
 		TargetOffset: &offset,
 		Duplicates:   finding.CountOf(u.Replayed),
@@ -175,7 +191,7 @@ func isJudgedAsStandby(row flow.GroupPartition) bool {
 func addUncommitted(g *finding.GroupOutcome, partitions []Uncommitted) {
 	var total int64
 	for _, u := range partitions {
-		if g.Moved || u.IsStale() {
+		if g.Moved || u.HasOutcome() {
 			continue
 		}
 		if u.decidesOutcome {

@@ -100,14 +100,18 @@ func (p *printer) describeDoubt() string {
 	if stop := p.answer.Stop; stop != nil {
 		return stop.Why
 	}
-	if p.report.Summary.Verdict == finding.VerdictHealthy {
-		return ""
-	}
+	isHealthy := p.report.Summary.Verdict == finding.VerdictHealthy
 	isOpen := func(g finding.GroupOutcome) bool {
+		if isHealthy { // the rows explain the other waits, but do not name a partition
+			return g.Holdup == finding.HoldupTopic
+		}
 		return g.Outcome != finding.OutcomeResumes && g.Outcome != finding.OutcomeExcluded
 	}
 	if i := slices.IndexFunc(p.report.Groups, isOpen); i >= 0 {
 		return p.report.Groups[i].Group + " " + p.report.Groups[i].Text
+	}
+	if isHealthy {
+		return ""
 	}
 	return strings.Join(p.describeUnknownStages(), "; ")
 }

@@ -122,6 +122,10 @@ func (p *printer) describeEffect(row *answer.Row) string {
 		return "right today, not renewed"
 	case answer.LacksTopic:
 		return p.describeLackedTopics(row)
+	case answer.NotSynced:
+		if row.Filter == finding.TopicFilter || row.Finding != nil && row.Finding.Code == codes.GroupTopicFilteredOut {
+			return "topics not replicated"
+		}
 	}
 	return effectTexts[row.Effect]
 }
@@ -195,7 +199,7 @@ var holdupLabels = map[finding.Holdup]string{
 	finding.HoldupCommits:       "commits are late",
 	finding.HoldupOwnCheckpoint: "waits for a checkpoint",
 	finding.HoldupDiscovery:     "new; not discovered yet",
-	finding.HoldupTopic:         "waits for a target topic",
+	finding.HoldupTopic:         "waits for a partition",
 	finding.HoldupComparison:    "offset may be too high",
 }
 

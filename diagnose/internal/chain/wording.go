@@ -82,7 +82,7 @@ func describeReplicationFault(row flow.GroupPartition) string {
 	if progress := activity.Progress(row); progress.Waiting != nil && progress.Waiting.Min > 0 {
 		return progress.Waiting.WithNoun("record") + " not replicated"
 	}
-	return "a check of replication failed"
+	return "replication has a fault"
 }
 
 func checkpointNote(row flow.GroupPartition) string {

@@ -26,3 +26,24 @@ func RunsSourceTasks(f *flow.Flow) tristate.Value {
 	}
 	return tristate.Unknown
 }
+
+// HasOutlivedFailedTasks reports whether a partition was still replicated after some source tasks had failed. It then belongs to
+// another task. The Connect REST API does not say when a task failed, so it takes the status topic.
+func HasOutlivedFailedTasks(row flow.GroupPartition) bool {
+	f, status := row.Flow, StatusOf(row.Flow)
+	if !status.IsSourceDown || status.SourceAtRest != "" || status.IsProcessMissing() || row.Part < 0 {
+		return false
+	}
+	var failedAt int64
+	for _, t := range f.Tasks.OrZero() {
+		switch {
+		case t.Connector != flow.SourceConnectorClass || t.State == snapshot.Running:
+		case t.State != snapshot.Failed || t.Task < 0 || t.Time == 0:
+			return false
+		default:
+			failedAt = max(failedAt, t.Time)
+		}
+	}
+	syncs := row.SyncSummary().OrZero()
+	return failedAt > 0 && syncs != nil && syncs.Newest.Time > failedAt+flow.DeadlineMarginMs
+}

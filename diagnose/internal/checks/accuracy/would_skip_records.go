@@ -66,7 +66,7 @@ type skippedRecord struct {
 func (p skippedRecord) newFinding() *finding.Finding {
 	f, atLeast := p.row.Flow, p.targetOffset-p.sync.Downstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s has offset %d for %s-%d on %s, but should have at most %d",
+		Cause: fmt.Sprintf("%s has offset %d for %s-%d on %s, but belongs at %d or below",
 			p.row.Group, p.targetOffset, p.row.Topic, p.row.Part, f.Target, p.sync.Downstream),
 		Consequence: fmt.Sprintf("A consumer that fails over skips at least %s offsets; they exist on %s but are "+
 			"never consumed.", finding.FormatCount(atLeast), f.Target),

@@ -59,7 +59,7 @@ func deletionUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.Unk
 // missingTopicsInScope returns the topics that do not exist on the target although a group that matches --group has
 // checkpoints for them.
 func missingTopicsInScope(f *flow.Flow) []missingTopic {
-	all, _ := missingTopics(f)
+	all := missingTopics(f)
 	isOutOfScope := func(c *snapshot.Checkpoint) bool { return !f.IsGroupSelected(c.Group) }
 	for i := range all {
 		all[i].checkpoints = slices.DeleteFunc(all[i].checkpoints, isOutOfScope)
@@ -187,7 +187,7 @@ func (p staleCheckpoints) addOtherTargetOffset(fd *finding.Finding) {
 // tombstones, because a null value breaks readers of that topic.
 func (p staleCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	missing, _ := missingTopics(f) // the fix affects all groups, including those that --group leaves out
+	missing := missingTopics(f) // the fix affects all groups, including those that --group leaves out
 	var topics []string
 	for _, t := range missing {
 		if f.TargetTopicName(t.upstream) == t.topic {

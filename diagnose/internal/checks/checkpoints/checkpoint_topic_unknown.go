@@ -2,6 +2,7 @@ package checkpoints
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -49,7 +50,7 @@ func namesUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 // checkpointsMisnamed reports whether the checkpoints use the wrong names for the target topics, according to the
 // connectors' settings or the target's topic list.
 func checkpointsMisnamed(f *flow.Flow) (misnamedCheckpoints, bool) {
-	missing, existing := missingTopics(f)
+	missing := missingTopics(f)
 	p := misnamedCheckpoints{flow: f, conflict: namingMismatch(f), missing: missing}
 	for i := range missing {
 		if name, ok := findTargetUnderOtherPolicy(f, missing[i].upstream, missing[i].topic); ok {
@@ -61,7 +62,7 @@ func checkpointsMisnamed(f *flow.Flow) (misnamedCheckpoints, bool) {
 	switch {
 	case p.conflict.proved:
 		return p, true
-	case len(missing) == 0 || existing > 0:
+	case len(missing) == 0 || stillNamesExistingTopic(f, missing):
 		return p, false // the names are right, at least for some topics
 	case p.conflict.maybe:
 		return p, true
@@ -72,6 +73,20 @@ func checkpointsMisnamed(f *flow.Flow) (misnamedCheckpoints, bool) {
 	_, hasCheckpointPolicy := f.PolicyOf(flow.CheckpointConnectorClass)
 	sharePolicy := f.Mode == mm2.ModeDedicated || hasSourcePolicy && hasCheckpointPolicy
 	return p, p.actualName != "" && !sharePolicy && !f.Settings().UnknownReason.IsRequestFailure()
+}
+
+// stillNamesExistingTopic disregards checkpoints that are older than all those of the missing topics. They may be left from
+// before the policy was changed.
+func stillNamesExistingTopic(f *flow.Flow, missing []missingTopic) bool {
+	since := int64(math.MaxInt64)
+	for _, t := range missing {
+		for _, c := range t.checkpoints {
+			since = min(since, c.Time)
+		}
+	}
+	return slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, func(c snapshot.Checkpoint) bool {
+		return c.Time >= since-flow.DeadlineMarginMs && f.Dst.LookupTopic(c.Topic).Known()
+	})
 }
 
 // aliasMismatch is a source connector and a checkpoint connector between the same clusters under different aliases.
@@ -149,11 +164,9 @@ type misnamedCheckpoints struct {
 func (p misnamedCheckpoints) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
-		Subject:  connectorSubject(f),
-		Observed: slices.Clone(p.conflict.evidence),
-		Consequence: fmt.Sprintf("MirrorMaker 2 commits offsets for topics that do not exist on %s, so no group gets "+
-			"offsets for its target topics. The broker rejects the commits (UNKNOWN_TOPIC_OR_PARTITION). Up to "+
-			"version 3.3, nothing is logged.", f.Target),
+		Subject:     connectorSubject(f),
+		Observed:    slices.Clone(p.conflict.evidence),
+		Consequence: "No group gets new offsets for its target topics (UNKNOWN_TOPIC_OR_PARTITION).",
 	}
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the names of the target topics"))
@@ -163,7 +176,7 @@ func (p misnamedCheckpoints) Finding() *finding.Finding {
 	if len(p.missing) > 0 {
 		fd.AddEvidence("checkpoints name", flow.JoinTruncated(topicsOf(p.missing), 3)+", not on "+f.Target)
 		if fd.Cause != "" {
-			fd.Cause += ". In addition, "
+			fd.Cause += ". So "
 		}
 		fd.Cause += fmt.Sprintf("the checkpoints refer to %s, which does not exist on %s", p.missing[0].topic, f.Target)
 	} else if shown := f.CheckpointSummary.OrZero().Newest; len(shown) > 0 && f.Model.IsFromPaste() {
@@ -171,8 +184,7 @@ func (p misnamedCheckpoints) Finding() *finding.Finding {
 	}
 	if p.actualName != "" {
 		fd.AddEvidence("mirrored as", p.actualName)
-		fd.Cause += fmt.Sprintf(". Topic %s on %s is actually replicated to %s on %s",
-			p.missing[0].upstream, f.Source, p.actualName, f.Target)
+		fd.Cause += ". The replica is named " + p.actualName
 	}
 	return fd
 }
@@ -204,16 +216,19 @@ func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	setPolicy := configureConnectorStep(settings)
 	if repair.DeploymentMode(f) == mm2.ModeDedicated {
+		where := "set the policy once, without a flow prefix"
+		if f.LacksConnectURL() { // in dedicated mode, the connectors share one policy
+			where = "set in the configuration of MirrorCheckpointConnector"
+		}
 		setPolicy = repair.ManualStep{
-			Text:       "set the policy once, without a flow prefix",
+			Text:       where,
 			File:       repair.PropertiesFilePath(f),
 			Properties: settings,
 			Undo:       "restore the previous lines",
 		}
 	}
-	text := "Give both connectors the same replication.policy.class and replication.policy.separator. Choose the " +
-		"values that produce the existing target topic names. Then remove the checkpoints that have the wrong topic " +
-		"names."
+	text := "Give the checkpoint connector the policy that produces the existing topic names. Then delete the wrong checkpoints, " +
+		"which a task would load and commit again."
 	steps := append([]repair.Step{setPolicy}, recreateCheckpointsTopicSteps(f)...)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
 }

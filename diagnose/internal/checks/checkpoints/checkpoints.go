@@ -7,7 +7,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var Checks = []check.Check{
@@ -55,4 +58,12 @@ func configureConnectorStep(settings finding.NamedValues) repair.Step {
 // again when it starts.
 func recreateCheckpointsTopicSteps(f *flow.Flow) []repair.Step {
 	return repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep())
+}
+
+// remarkOnDisabledSync is for the fix of a filter. MM2D-301 concerns only what passes the filters, so --group would not show it.
+func remarkOnDisabledSync(f *flow.Flow) string {
+	if f.IsGroupOffsetSyncOn() != tristate.No || !residence.JudgesOffsets(f) || !f.SelectedByFlag.Groups {
+		return ""
+	}
+	return " For an offset on " + f.Target + ", the group also needs " + mm2.KeySyncGroupOffsetsEnabled + " = true (MM2D-301)."
 }

@@ -145,7 +145,9 @@ func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
 		}}
 	}
 	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
-	return repair.StepsFix(text, repair.RestartToFirstCommitMs(f), steps...)
+	fixes := repair.StepsFix(text, repair.RestartToFirstCommitMs(f), steps...)
+	fixes[0].Text += remarkOnDisabledSync(f)
+	return fixes
 }
 
 // excludedWithoutHome are named groups that only the opposite flow translates, and whose home is unknown.

@@ -193,6 +193,6 @@ func includeTopicsFix(f *flow.Flow, topics []string, decide func(topic string) f
 			f.Target + " to " +
 			f.Source + ": that would be a loop."
 	}
-	fix := repair.Fix{Text: text, WaitMs: f.TopicDiscoveryDeadlineMs() + repair.NextCommitWaitMs(f)}
+	fix := repair.Fix{Text: text + remarkOnDisabledSync(f), WaitMs: f.TopicDiscoveryDeadlineMs() + repair.NextCommitWaitMs(f)}
 	return []repair.Fix{repair.IncludeTopics(fix, f, topics, decide)}
 }

@@ -14,13 +14,13 @@ type missingTopic struct {
 	checkpoints []*snapshot.Checkpoint
 }
 
-// missingTopics returns the topics named in checkpoints that do not exist on the target; others counts those that do.
+// missingTopics returns the topics named in checkpoints that do not exist on the target.
 // Checkpoints written while the snapshot was taken are ignored, because their topic may have been created after the
 // topics were listed.
-func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
+func missingTopics(f *flow.Flow) (out []missingTopic) {
 	c, st := f.CheckpointSummary.Get()
 	if st != snapshot.Known {
-		return nil, 0
+		return nil
 	}
 	at := map[string]int{}
 	for i := range c.Newest {
@@ -28,12 +28,9 @@ func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
 		j, seen := at[n.Topic]
 		if !seen {
 			j = -1
-			switch t := f.Dst.LookupTopic(n.Topic); {
-			case t.Absent() && n.Time < f.Model.SnapshotStartMs-flow.DeadlineMarginMs:
+			if f.Dst.LookupTopic(n.Topic).Absent() && n.Time < f.Model.SnapshotStartMs-flow.DeadlineMarginMs {
 				j = len(out)
 				out = append(out, missingTopic{topic: n.Topic, upstream: guessSourceTopic(f, n.Topic)})
-			case t.Known():
-				others++
 			}
 			at[n.Topic] = j
 		}
@@ -41,7 +38,7 @@ func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
 			out[j].checkpoints = append(out[j].checkpoints, n)
 		}
 	}
-	return out, others
+	return out
 }
 
 // separators lists common values of replication.policy.separator, for parsing a topic name when the policy is unknown.
@@ -106,7 +103,7 @@ func targetTopicsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unk
 	if st != snapshot.Known {
 		return nil
 	}
-	if missing, _ := missingTopics(f); len(missing) > 0 && f.Settings().UnknownReason.IsRequestFailure() {
+	if missing := missingTopics(f); len(missing) > 0 && f.Settings().UnknownReason.IsRequestFailure() {
 		return f.Settings().UnknownReason // the check needs each connector's policy and sync.group.offsets.enabled
 	}
 	for i := range c.Newest {

@@ -183,7 +183,7 @@ func (p offsetAhead) describeOffset() string {
 	case p.isBeyondLogEnd():
 		return fmt.Sprintf("%s, beyond the log end offset %d", has, p.logEnd)
 	case p.offset > p.exactAtMost && p.isAtHome:
-		return fmt.Sprintf("%s, but should have at most %d", has, p.exactAtMost)
+		return fmt.Sprintf("%s, but belongs at %d or below", has, p.exactAtMost)
 	case p.predatesRewind:
 		return has
 	}

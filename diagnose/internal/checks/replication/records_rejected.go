@@ -161,7 +161,7 @@ func (p rejectedRecords) suspect() string {
 		}
 	}
 	if p.hasUnreadTopics {
-		return "a topic that was not read. To find it, run diagnose for all groups and topics"
+		return "a topic outside your selection. To find it, run diagnose for all groups and topics"
 	}
 	return ""
 }
@@ -170,6 +170,7 @@ func (p rejectedRecords) Finding() *finding.Finding {
 	f, e, advice := p.flow, p.logged, rejectionAdvice[p.rejection]
 	fd := &finding.Finding{
 		Slug:        advice.slug,
+		Title:       "Records are rejected on their way to {target}",
 		Subject:     finding.Subject{Connector: activity.DownConnector(f, flow.SourceConnectorClass).ConnectorName(flow.SourceConnectorClass)},
 		Cause:       advice.cause,
 		Consequence: p.consequence(),
