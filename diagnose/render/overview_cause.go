@@ -139,13 +139,18 @@ func (p *printer) sayStopBesideLead(s *statements) {
 		return
 	}
 	note := statement{label: term.LabelNote, text: p.stopWarning()}
-	if stop, q := p.report.SuspectedStop, p.report.OpenQuestion; stop != nil && q != nil {
+	if stop, q := p.report.SuspectedStop, p.report.OpenQuestion; stop != nil && q != nil && !confirmsStop(p.answer.Lead, stop) {
 		if stop.Holdup != finding.HoldupProcess {
 			note.text = joinSentences(note.text, p.prose("Besides, "+stop.Text+": "+stop.Why))
 		}
 		note.text, note.command = joinSentences(note.text, "This decides:"), q.Command
 	}
 	s.add(note)
+}
+
+// confirmsStop reports whether a finding has proved what is only suspected of other groups' records.
+func confirmsStop(f *finding.Finding, stop *finding.SuspectedStop) bool {
+	return f.Code == codes.ReplicationStalled && stop.Holdup == finding.HoldupReplication && f.Flow == stop.Flow && f.Subject.Topic == stop.Subject.Topic
 }
 
 // stopWarning says that MirrorMaker 2 may be stopped, and whether to start it. It returns "" without a sign of that.
