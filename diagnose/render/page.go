@@ -255,7 +255,7 @@ func (p *printer) pageStage(l *finding.StageStatus) pageStage {
 		cause := &p.report.Findings[i]
 		s.Text = p.clean(answer.Title(cause)) // the stage's own text would only count what works
 		if cause == p.answer.Lead {
-			s.Text = "see " + p.clean(cause.ID) + " above"
+			s.Text = "see " + p.clean(cause.ID) + " below"
 		}
 	}
 	switch state := answer.State(s.Status); {

@@ -69,9 +69,9 @@ func TestPageOrder(t *testing.T) {
 	page := pageOf(t, r, PageOptions{Samples: samples, RerunCommand: "mm2doctor diagnose x"})
 	wantPageTexts(t, page, "BROKEN a->b: a consumer on b blocks the offset sync of group billing (MM2D-302)", "2026-03-02 14:02:19 UTC",
 		"after a failover", "audit may skip 12 or more records",
-		"Cause billing has 2 members", "The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
-		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken see MM2D-302 above",
+		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken see MM2D-302 below",
 		"accuracy unknown",
+		"Cause billing has 2 members", "The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
 		"skips records: 1 resumes correctly: 2", "audit skips records 3 unknown 0 12+", "billing resumes correctly (MM2D-302)", "app resumes",
 		"a->b in records highest 70", "2026-03-02 14:00 to 14:01 UTC", "a->b in seconds highest 7",
 		"stuck 1 partition stalled 1 70 45 s", "hidden 1 partition unknown 1 unknown unknown", "calm caught up 1 0 0 s",
@@ -84,8 +84,8 @@ func TestPageOrder(t *testing.T) {
 func TestPageShowsTheWorstFlowFirst(t *testing.T) {
 	r := many()
 	slices.Reverse(r.Flows)
-	wantPageTexts(t, pageOf(t, r, PageOptions{}), "# mm2.properties a->b.offset.lag.max = 0", "Restart. (destroys data)",
-		"undo: take the two lines out", "a->b source a", "checkpoints broken", "b->a source b", "group offsets degraded", "excluded: a->b: 9 groups")
+	wantPageTexts(t, pageOf(t, r, PageOptions{}), "a->b source a", "checkpoints broken", "b->a source b", "group offsets degraded",
+		"# mm2.properties a->b.offset.lag.max = 0", "Restart. (destroys data)", "undo: take the two lines out", "excluded: a->b: 9 groups")
 }
 
 func TestPageWithoutClusters(t *testing.T) {
