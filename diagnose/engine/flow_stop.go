@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -104,7 +105,7 @@ func (c *candidate) stopsFlow() bool {
 	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
 		return fd.Severity == finding.Error
 	}
-	return slices.Contains(stopCodes, fd.Code)
+	return slices.Contains(stopCodes, fd.Code) || fd.Kind == syncs.KindPolicyChanged
 }
 
 // groupsAtHome returns the groups that may consume on the source again, and rely on what has stopped for their offsets. known may be nil.

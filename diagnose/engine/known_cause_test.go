@@ -15,7 +15,7 @@ func TestCausesInCapturedFlows(t *testing.T) {
 		says       string
 	}{
 		{"frozen-by-restart", "MM2D-206", finding.VerdictHealthy, "probably frozen since MirrorMaker 2 restarted (KAFKA-15905)"},
-		{"policy-changed", "MM2D-106", finding.VerdictBroken, "orders continues where a.orders ends"},
+		{"policy-changed", "MM2D-106", finding.VerdictBroken, "goes to orders, and no longer to a.orders"},
 		{"one-of-two-locations", "MM2D-102", finding.VerdictBroken, "writes offset syncs to the source cluster"},
 		{"loop-ended", "MM2D-407", finding.VerdictHealthy, "a loop has stopped, and has left topics such as east.east.events"},
 	} {

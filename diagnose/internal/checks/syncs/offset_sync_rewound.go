@@ -50,10 +50,14 @@ func rewindUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownRe
 }
 
 func findRewind(row flow.GroupPartition) check.Problem {
-	if r, ok := LastSyncRewind(row); ok {
-		return r
+	r, exists := LastSyncRewind(row)
+	if !exists {
+		return nil
 	}
-	return nil
+	if change, isChange := r.asPolicyChange(); isChange {
+		return change
+	}
+	return r
 }
 
 // IsGroupAffectedBySyncRewind reports whether the group's offset still cannot be translated correctly because the
@@ -86,7 +90,13 @@ func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 // HasPassedSyncRewind reports whether the partition's last rewind no longer concerns the group.
 func HasPassedSyncRewind(row flow.GroupPartition) bool {
 	r, exists := LastSyncRewind(row)
-	return exists && !IsGroupAffectedBySyncRewind(row, r) && r.unconsumedRepeats(row) <= 0
+	if !exists {
+		return false
+	}
+	if change, isChange := r.asPolicyChange(); isChange && change.mayStillReadEarlierTopic(row) {
+		return false
+	}
+	return !IsGroupAffectedBySyncRewind(row, r) && r.unconsumedRepeats(row) <= 0
 }
 
 func (r syncRewind) affectedRows() (out []flow.GroupPartition) {
@@ -223,9 +233,6 @@ func (r syncRewind) describeSourceReplicatedAgain(fd *finding.Finding) {
 func (r syncRewind) describeTargetRecreated(fd *finding.Finding) {
 	fd.Slug = slugs.TargetRecreated
 	why := fmt.Sprintf("the target partition %s-%d was recreated or truncated", r.row.TargetTopicName, r.row.Part)
-	if earlier := r.earlierTargetTopic(); earlier != "" {
-		why = fmt.Sprintf("the replication policy was changed, and %s continues where %s ends", r.row.TargetTopicName, earlier)
-	}
 	fd.Cause = fmt.Sprintf("the target offset in the offset syncs of %s dropped from %d to %d, while the source "+
 		"offset advanced from %d to %d: %s", r.partition(), r.before.Downstream, r.After.Downstream, r.before.Upstream, r.After.Upstream, why)
 	fd.Consequence = fmt.Sprintf("Committed offsets below %d are translated for the old contents of the target "+
