@@ -3,6 +3,7 @@ package checkpoints
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -150,6 +151,10 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		fd.Severity = finding.Warning
 		fd.Cause += fmt.Sprintf(". It is unknown whether the group still has a usable older offset on %s", f.Target)
 	}
+	if skipsAfterRewind(row) {
+		fd.Cause += fmt.Sprintf(". The group was rewound on %s from at least %d, and keeps its old offset on %s",
+			f.Source, row.Checkpoint().OrZero().Upstream, f.Target)
+	}
 	if p.hasSafeOffset {
 		frozenAt := row.Checkpoint().OrZero().Upstream
 		fd.Severity = finding.Info
@@ -193,7 +198,17 @@ func isBlockedOnTarget(row flow.GroupPartition) bool {
 	return isBlockedByMembers || readsOwnTopic && row.ActiveOnTarget() || offsetbounds.MayBeCopiedFromSource(row)
 }
 
+// skipsAfterRewind reports whether the group is behind its own checkpoint, and its offset on the target is therefore too high.
+func skipsAfterRewind(row flow.GroupPartition) bool {
+	wasRewound := row.SourceOffset().OrZero() < row.Checkpoint().OrZero().Upstream
+	return wasRewound && outcome.Predict(row).Outcome == finding.OutcomeSkipsRecords
+}
+
 func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
+	if rows := m.GroupPartitions(); slices.ContainsFunc(rows, skipsAfterRewind) {
+		rewound := slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool { return !skipsAfterRewind(row) })
+		return repair.WithHomeFirst(rewound, []repair.Fix{repair.CatchUpOrRewindFix(m.Flow, rows)})
+	}
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
 		"MirrorMaker 2 goes on once it has passed that offset sync on %s. A restart does not help.", m.Flow.Source)
 	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)

@@ -256,6 +256,9 @@ func (offsetAhead) FixesAllGroups() bool { return true }
 // because MirrorMaker 2 would raise the offset to that checkpoint again.
 func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	problems := check.ProblemsOfType[offsetAhead](m)
+	if slices.ContainsFunc(problems, offsetAhead.keepsItsCheckpoint) {
+		return repair.WithHomeFirst(m.GroupPartitions(), []repair.Fix{repair.CatchUpOrRewindFix(m.Flow, m.GroupPartitions())})
+	}
 	var aboveCheckpoint []flow.GroupPartition
 	for _, p := range problems {
 		if !p.predatesRewind {
@@ -271,4 +274,10 @@ func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	}
 	fixes = append(fixes, repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions()))
 	return repair.WithHomeFirst(m.GroupPartitions(), fixes)
+}
+
+// keepsItsCheckpoint reports whether the group was rewound below every offset sync, so that no new checkpoint replaces the old one.
+func (p offsetAhead) keepsItsCheckpoint() bool {
+	translation, _, _ := p.row.SimulateTranslation(p.row.SourceOffset().OrZero())
+	return p.predatesRewind && translation.Known && translation.Untranslatable
 }
