@@ -44,8 +44,8 @@ func TestFixLeadsToTheHarmfulGroup(t *testing.T) {
 }
 
 func TestLikelyCausesFitWhatTheClustersShow(t *testing.T) {
+	wantVerdict(t, "other offsets were committed just now", connectSnapshot(t, "healthy-addresses"), finding.VerdictHealthy)
 	for name, want := range map[string][]string{
-		"healthy-addresses": {"waits for the next group offset sync"}, // other offsets were committed just now
 		"harmed-addresses":  {"group shipping", "waits for the next group offset sync"},
 		"lagging-addresses": {"does not match", "KAFKA-15905", "the group is new"},
 	} {

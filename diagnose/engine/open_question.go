@@ -130,7 +130,7 @@ func guessesForGap(row flow.GroupPartition) []guess {
 	switch outcome.GapOf(row) {
 	case outcome.NoTargetPartition:
 		return []guess{
-			{!f.SourceTopicFilterDecision(row.Topic).Known, "`topics` does not match " + row.Topic},
+			{!f.SourceTopicFilterDecision(row.Topic).Known && f.Dst.Topic(row.TargetTopicName) == nil, "`topics` does not match " + row.Topic},
 			{true, "the topic or partition is new, and waits for " + mm2.KeyRefreshTopics},
 			{true, "the source connector cannot create it"},
 		}
@@ -171,7 +171,7 @@ func guessesForMissingCheckpoint(row flow.GroupPartition) []guess {
 
 func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 	f := row.Flow
-	mayWork := !offsetbounds.IsCommitLate(row) && f.HasSyncedAnyGroup()
+	mayWork := !outcome.IsCommitInDoubt(row) && f.HasSyncedAnyGroup()
 	mayHaveStopped := outcome.IsJobIdle(f, finding.HoldupCommits)
 	mayBeOff := mayHaveStopped && f.IsGroupOffsetSyncOn() == tristate.Unknown
 	isPassedOver := !mayWork && !mayHaveStopped

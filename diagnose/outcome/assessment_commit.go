@@ -96,7 +96,7 @@ func assessUnknownCommitData(
 func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Checkpoint) Assessment {
 	const stage = finding.StageCommit
 	f := row.Flow
-	if f.IsGroupOffsetSyncOn() == tristate.Unknown {
+	if f.IsGroupOffsetSyncOn() == tristate.Unknown && !isBetweenCheckpointAndCommit(row) {
 		return unknownAt(stage, "settings", f.Settings().UnknownReason)
 	}
 	if checkpoint.Time == 0 {
@@ -114,6 +114,19 @@ func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Ch
 	note := fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)",
 		checkpoint.Downstream, interval)
 	return pendingAt(stage, note)
+}
+
+// isBetweenCheckpointAndCommit reports whether the checkpoint is only seconds ahead, in a flow whose last round committed offsets.
+// A longer wait proves nothing without the settings, since the intervals may be shorter than their defaults.
+func isBetweenCheckpointAndCommit(row flow.GroupPartition) bool {
+	f := row.Flow
+	wasReadable := !f.Model.IsFromPaste() && !f.Settings().UnknownReason.IsRequestFailure()
+	return wasReadable && uncommittedForMs(row) <= flow.DeadlineMarginMs && !IsJobIdle(f, finding.HoldupCommits)
+}
+
+func uncommittedForMs(row flow.GroupPartition) int64 {
+	model := row.Flow.Model
+	return model.SnapshotStartMs - model.WriteTime(offsetbounds.CheckpointUncommittedSince(row.Checkpoint().OrZero()))
 }
 
 // targetLogStartUnknownReason returns why the log start offset of an existing target partition is unknown, or nil.

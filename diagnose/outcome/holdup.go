@@ -56,11 +56,23 @@ func (d Decision) suspectedStop() finding.Holdup {
 		return finding.HoldupOffsetSyncs
 	case offsetbounds.IsCheckpointLate(row) && !offsetbounds.HasRecentRound(f):
 		return finding.HoldupCheckpoints
-	case flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row}) && offsetbounds.IsCommitLate(row):
+	case flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row}) && IsCommitInDoubt(row):
 		return finding.HoldupCommits
 	}
 	return ""
 }
+
+// IsCommitInDoubt takes a partition with an uncommitted checkpoint. If the setting is unknown, one round without any commit is
+// already a sign that group offset sync is off, as it is by default.
+func IsCommitInDoubt(row flow.GroupPartition) bool {
+	f := row.Flow
+	if offsetbounds.IsCommitLate(row) {
+		return true
+	}
+	return f.IsGroupOffsetSyncOn() == tristate.Unknown && uncommittedForMs(row) > oneSyncRoundMs(f) && IsJobIdle(f, finding.HoldupCommits)
+}
+
+func oneSyncRoundMs(f *flow.Flow) int64 { return f.GroupSyncDeadlineMs()/2 + flow.DeadlineMarginMs }
 
 // IsJobIdle reports whether nothing in the whole flow shows the job at work that one of finding.Stops names. The job may have
 // nothing to do, so it takes a partition that waits for it to make that a stop.
@@ -87,7 +99,7 @@ var justCommittedCache flow.Cache[bool]
 
 // hasJustCommitted reports whether the latest group offset sync has committed an offset of any group, selected or not.
 func hasJustCommitted(f *flow.Flow) bool {
-	since := f.Model.SnapshotStartMs - f.GroupSyncDeadlineMs()/2 - flow.DeadlineMarginMs
+	since := f.Model.SnapshotStartMs - oneSyncRoundMs(f)
 	return f.IsGroupOffsetSyncOn() != tristate.No && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, func(c snapshot.Checkpoint) bool {
 		commit, exists := f.Dst.CommittedOffset(c.Group, c.Topic, c.Partition).Value()
 		at := commit.Time
