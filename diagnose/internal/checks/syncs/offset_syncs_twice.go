@@ -71,6 +71,11 @@ func (a abandonedTopic) isProvedUnused() bool {
 	return areTimesKnown && !a.isWrittenAlongside() && !a.mayBeOfUnseenReturnFlow()
 }
 
+// mayBeTheOneInUse reports whether the flow's location was only guessed from the topics, and the other topic is the newer.
+func (a abandonedTopic) mayBeTheOneInUse() bool {
+	return isNewerThanSyncsTopic(a.f, a.topic) && !a.wasRenamed() && a.f.LacksConnectURL() && a.f.Settings().UnknownReason != nil
+}
+
 // otherSyncsTopics returns the non-empty topics that the flow would use with another separator or location.
 func otherSyncsTopics(f *flow.Flow) (out []abandonedTopic) {
 	for _, t := range f.OtherSyncsTopics.OrZero() {
@@ -182,6 +187,12 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	fd.AddEvidence("groups before it", len(groups))
 	fd.Confirm(consumeSyncsCommand(f, inUse, "the offset syncs in use"), consumeSyncsCommand(f, a.topic, "the earlier offset syncs"))
 	switch {
+	case a.mayBeTheOneInUse():
+		fd.Kind = finding.KindTransient // only the settings can decide
+		fd.Cause = fmt.Sprintf("offset syncs are now written to %s, and no longer to %s, which mm2doctor has read. If only the source "+
+			"connector's offset-syncs.topic.location was changed, no group gets new offsets", topicOnClusterText(a.topic), topicOnClusterText(inUse))
+		fd.Consequence = "The rows rest on the old topic."
+		return fd
 	case isNewerThanSyncsTopic(f, a.topic):
 		fd.Cause += "; the second topic is newer. MirrorMaker 2 now writes there, using a different configuration or " +
 			"version than mm2doctor was given"
@@ -214,6 +225,11 @@ func (a abandonedTopic) Finding() *finding.Finding {
 
 func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f := a.f
+	if a.mayBeTheOneInUse() {
+		advice, flag := repair.ConnectURLFlag(f.Dst)
+		command := repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(f), repair.SelectionFlags(f.Model.Snap.Scope), flag)
+		return repair.KafkaFix(advice, 0, repair.ManualStep{Text: "diagnose with the connectors' settings", Command: command})
+	}
 	if isNewerThanSyncsTopic(f, a.topic) {
 		return repair.KafkaFix("Give mm2doctor the effective configuration (and --mm2-version), or revert "+
 			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
