@@ -180,6 +180,8 @@ func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.C
 		return ReadsAnotherTopic, LosesRecords, nil
 	case g.Outcome == finding.OutcomeRecordsMissing && !g.Missing.IsUnknown() && !g.MayBeHarmless:
 		return Misses, LosesRecords, g.Missing
+	case g.Outcome == finding.OutcomeNoOffset && !g.Missing.IsUnknown() && !g.Missing.IsZeroCount() && !g.MayBeHarmless:
+		return NoOffset, LosesRecords, nil
 	case g.Outcome == finding.OutcomeSkipsRecords:
 		return Skips, LosesRecords, g.Skipped
 	case maySkip && g.Code != "" && g.Skipped.Min > 0:

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -233,3 +234,6 @@ func isGroupInDrill(cause, effect *candidate) bool {
 func isMoveOfGroupDisputed(cause, effect *candidate) bool {
 	return cause.subject.Flow.Moves.UnconfirmedMoveOf(effect.subject.Group).IsDisputed()
 }
+
+// needsOnlyNewerOffset is false if the target has deleted records that the group needs. No working MirrorMaker 2 brings them back.
+func needsOnlyNewerOffset(row flow.GroupPartition) bool { return !outcome.Predict(row).LacksRecords() }

@@ -306,11 +306,11 @@ var causesOf = map[finding.Code][]possibleCause{
 	},
 	codes.TargetOffsetOutOfRange: {
 		{codes.TargetRetentionShorter, nil},
-		{codes.SourceConnectorNotWorking, nil},
+		{codes.SourceConnectorNotWorking, whenPartition(needsOnlyNewerOffset)},
 		{codes.OffsetBeforeOldestSync, nil},
-		{codes.CheckpointConnectorNotWorking, nil},
-		{codes.GroupOffsetSyncDisabled, nil},
-		{codes.TargetBehindCheckpoint, nil},
+		{codes.CheckpointConnectorNotWorking, whenPartition(needsOnlyNewerOffset)},
+		{codes.GroupOffsetSyncDisabled, whenPartition(needsOnlyNewerOffset)},
+		{codes.TargetBehindCheckpoint, whenPartition(needsOnlyNewerOffset)},
 	},
 	codes.BothFlowsSyncGroup: {
 		{codes.GroupActiveOnBoth, nil},

@@ -147,10 +147,7 @@ func otherGroupRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 
 // stopRechecks requests the groups that --group leaves out, unless the selected ones show MirrorMaker 2 at work. A group with
 // nothing outstanding looks the same whether or not the flow has stopped.
-func (e *engine) stopRechecks(r *finding.Report) []flow.RecheckRequest {
-	if r.MaxSeverity() == finding.Error {
-		return nil
-	}
+func (e *engine) stopRechecks() []flow.RecheckRequest {
 	for _, f := range e.model.Flows {
 		stop := e.stops[f.Name()]
 		isOfOtherGroup := func(c snapshot.Checkpoint) bool {

@@ -256,6 +256,8 @@ func objectionTo(row *finding.PartitionResult, a outcome.Assessment, cause *cand
 		return outcome.Warning
 	case cause.finding.Code == codes.StreamsStateMissing:
 		return outcome.NoStreamsState
+	case cause.finding.Stage == finding.StageCommit:
+		return outcome.FaultOfCommit
 	}
 	return outcome.Fault
 }

@@ -46,7 +46,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	rechecks := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
 		progressRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r))
 	if o.WaitsForCheckpoints {
-		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r), e.stopRechecks(r), syncFixRechecks(model, r))
+		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r), e.stopRechecks(), syncFixRechecks(model, r))
 	}
 	// Waiting for members to expire would not answer which cluster is production, and would delay the report of a crash.
 	isInQuestion := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return residence.DepartureOf(f).IsStopInQuestion() })

@@ -132,7 +132,12 @@ func guessesForStop(row flow.GroupPartition, holdup finding.Holdup) []guess {
 	case finding.HoldupProcess:
 		return []guess{{true, "MirrorMaker 2 is stopped"}, {true, "its source connector has failed or is paused"}}
 	case finding.HoldupReplication:
-		return []guess{{true, "the source connector has failed or is paused"}, {true, "MirrorMaker 2 is stopped, or cannot reach a cluster"}}
+		mayBeExcluded := !outcome.IsJobIdle(f, holdup) && !f.SourceTopicFilterDecision(row.Topic).Known
+		return []guess{
+			{mayBeExcluded, "topics or topics.exclude now leaves out " + row.Topic},
+			{true, "the source connector has failed or is paused"},
+			{true, "MirrorMaker 2 is stopped, or cannot reach a cluster"},
+		}
 	case finding.HoldupOffsetSyncs:
 		return []guess{{true, "traffic has just resumed"}, {true, "the source connector cannot write offset syncs"}}
 	case finding.HoldupCheckpoints:

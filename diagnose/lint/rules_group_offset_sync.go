@@ -72,7 +72,7 @@ func (p disabledGroupOffsetSync) describe() draft {
 		severity:    warningIf(!sync.IsDefault()),
 		at:          sync.location(),
 		flow:        f.Name(),
-		consequence: "After a failover, consumers fall back to auto.offset.reset.",
+		consequence: "After a failover, consumers find no current offsets.",
 		fixes:       p.fixes(),
 	}
 	switch lacksCheckpoints := f.emitCheckpoints().isOff(); {

@@ -20,6 +20,8 @@ const (
 	Info
 	Warning
 	Fault
+	// FaultOfCommit is a Fault that keeps only offsets from the target, and no record.
+	FaultOfCommit
 	// NoStreamsState is the fault that a Kafka Streams application would lack its changelog topics.
 	NoStreamsState
 )
@@ -37,7 +39,9 @@ func (d Decision) Worsen(objection Objection) Decision {
 			Loss:       prediction.lossWithoutOffset(),
 			LacksState: true,
 		})
-	case objection == Fault:
+	case objection == FaultOfCommit && row.TargetPartition().Absent():
+		return d.with(finding.OutcomeNoOffset, &finding.ResumePoint{Why: d.Assessment.Note, Loss: finding.Loss{Unreplicated: prediction.Unreplicated}})
+	case objection == Fault, objection == FaultOfCommit:
 		return d.withFault()
 	case isJudgedByRecords(row) || !prediction.lacksOffsetOrRecords() || d.Assessment.Status == StatusPending:
 		return d

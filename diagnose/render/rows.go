@@ -199,7 +199,7 @@ var holdupLabels = map[finding.Holdup]string{
 	finding.HoldupCommits:       "commits are late",
 	finding.HoldupOwnCheckpoint: "waits for a checkpoint",
 	finding.HoldupDiscovery:     "new; not discovered yet",
-	finding.HoldupTopic:         "waits for a partition",
+	finding.HoldupTopic:         "not on the target yet",
 	finding.HoldupComparison:    "offset may be too high",
 }
 

@@ -202,7 +202,9 @@ func CompareTopicCommand(f *flow.Flow, topic, shows string) finding.SuggestedCom
 
 // CaptureSnapshotStep returns a step that saves a snapshot before a destructive step.
 func CaptureSnapshotStep(f *flow.Flow) ManualStep {
-	return ManualStep{Text: "capture a snapshot for later analysis", Command: MM2DoctorCommand("capture before.json", MM2DoctorFlowArgs(f))}
+	// Exit code 3 means that the snapshot was written, but leaves a question open. That must not stop a script.
+	command := MM2DoctorCommand("capture before.json", MM2DoctorFlowArgs(f)) + " || [ $? = 3 ]"
+	return ManualStep{Text: "capture a snapshot for later analysis", Command: command}
 }
 
 // CutoverStatusStep returns the step that follows a move.

@@ -119,8 +119,13 @@ func (p offsetBelowLogStart) resetToEarliestCostText(sourceOffset int64) string 
 }
 
 // Fixes resets the offsets to the log start, where consumers resume regardless of auto.offset.reset.
-func (offsetBelowLogStart) Fixes(m check.MergedFinding) []repair.Fix {
-	text := fmt.Sprintf("Reset the offset on %[1]s to the log start offset while the group is empty there. This may "+
+func (p offsetBelowLogStart) Fixes(m check.MergedFinding) []repair.Fix {
+	text := "Reset"
+	isStillOnSource := p.row.SourceOffset().ValueOr(-1) >= p.row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
+	if isStillOnSource && outcome.Predict(p.row).LacksRecords() {
+		text = fmt.Sprintf("Let the group catch up on %s before a failover, since only %[1]s has the deleted records. If it cannot, reset", m.Flow.Source)
+	}
+	text += fmt.Sprintf(" the offset on %s to the log start offset while the group is empty there. This may "+
 		"cause duplicates, but skips no existing records. To prevent a recurrence, set retention.ms of the target "+
 		"topic to more than the longest time that the group lags behind.", m.Flow.Target)
 	steps := repair.ResetToEarliestSteps(m.GroupPartitions(), "reset the offset to the start of the target topic")

@@ -161,7 +161,7 @@ func (p rejectedRecords) suspect() string {
 		}
 	}
 	if p.hasUnreadTopics {
-		return "a topic outside your selection. To find it, run diagnose for all groups and topics"
+		return "the record may be in a topic outside your selection, whose limits were not read"
 	}
 	return ""
 }

@@ -109,8 +109,8 @@ func runsWithExpectedLocation(f *flow.Flow) bool {
 
 func (p locationMismatch) Finding() *finding.Finding {
 	f := p.f
-	fd := &finding.Finding{Consequence: "No offset can be translated: the checkpoint task reads an empty " +
-		"offset-syncs topic and logs no error. The task may have created that topic itself."}
+	fd := &finding.Finding{Consequence: "No new offset can be translated: the checkpoint task reads an " +
+		"offset-syncs topic that nothing writes to, and logs no error."}
 	fd.Confirm(repair.ListTopicsCommand(f.Src, "mm2-offset-syncs."+f.Target+".internal: location=source"))
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "mm2-offset-syncs."+f.Source+".internal: location=target"))
 	if t := p.written; t != nil {
