@@ -89,10 +89,17 @@ func HeartbeatAgeAndIntervalMs(f *flow.Flow) (elapsed, interval int64, ok bool) 
 }
 
 // hasOutlivedHeartbeats reports whether the other connectors went on writing when heartbeats were long overdue. Then only the
-// heartbeat connector has failed or was deleted, which harms no group.
+// heartbeat connector has failed or was deleted, which harms no group. A node whose clock is behind looks the same, but its
+// heartbeats go on.
 func hasOutlivedHeartbeats(f *flow.Flow, interval int64) bool {
-	overdueAt := max(f.Model.WriteTime(f.LastHeartbeat.OrZero()), LastStartTime(f)) + SuspectAfterMs + 10*interval
-	return max(lastWriteOfSourceTasks(f).At, LastCheckpoint(f).At) > overdueAt
+	beat := f.LastHeartbeat.OrZero()
+	if previous := f.InPreviousSnapshot(); previous != nil && previous.LastHeartbeat.ValueOr(beat) != beat {
+		return false
+	}
+	overdueAt := max(beat, LastStartTime(f)) + SuspectAfterMs + 10*interval
+	lastWrite := max(lastWriteOfSourceTasks(f).At, LastCheckpoint(f).At)
+	hasFallenSilentToo := f.Model.SnapshotStartMs-lastWrite >= downAfterMs
+	return lastWrite > overdueAt && !hasFallenSilentToo
 }
 
 // LastStartTime returns when any connector or task last entered RUNNING, in Unix ms, or 0 if unknown.
