@@ -94,15 +94,19 @@ func (p policyChange) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.earlier == p.row.Topic {
 		class = mm2.IdentityPolicyClass
 	}
-	var topics []string
+	var all, split []string // a topic that is younger than the change is whole, but only under the new name
 	for _, syncs := range f.Syncs.OrZero().Partitions {
+		if !f.IsKafkaOrMM2InternalTopic(syncs.Topic) {
+			all = append(all, syncs.Topic)
+		}
 		if earlier, _ := earlierTargetTopic(f, syncs.Topic); earlier != "" || syncs.DownstreamRewinds > 0 {
-			topics = append(topics, syncs.Topic)
+			split = append(split, syncs.Topic)
 		}
 	}
-	partitions := repair.SourcePartitionsWhere(f, topics, repair.WasReplicated)
-	setPolicy := repair.ConfigStep{Connectors: f.ConnectorsUsingKey(mm2.KeyPolicyClass), Values: finding.NamedValues{{Name: mm2.KeyPolicyClass, Value: class}}}
-	restore, keep := repair.ReplicateFromStartFix(f, partitions, setPolicy), repair.ReplicateFromStartFix(f, partitions)
+	policy := finding.NamedValues{{Name: mm2.KeyPolicyClass, Value: class}}
+	setPolicy := repair.ConfigStep{Connectors: f.ConnectorsUsingKey(mm2.KeyPolicyClass), Values: policy}
+	restore := repair.ReplicateFromStartFix(f, repair.SourcePartitionsWhere(f, all, repair.WasReplicated), setPolicy)
+	keep := repair.ReplicateFromStartFix(f, repair.SourcePartitionsWhere(f, split, repair.WasReplicated))
 	restore.Text = "For the earlier names, restore the policy. " + restore.Text
 	keep.Text = "For the new names, if groups need the old records: " + keep.Text
 	question := repair.Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf("Decide which names the consumers on %s use. For the earlier ones, "+
