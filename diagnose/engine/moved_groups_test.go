@@ -81,6 +81,7 @@ func TestNamedGroupThatOnlyAppearsToHaveMovedIsNotHealthy(t *testing.T) {
 		state   answer.State
 	}{
 		"not named":           {nil, "", finding.VerdictHealthy, answer.MayHaveMoved, answer.Neutral},
+		"matched":             {[]string{"bill*"}, "", finding.VerdictHealthy, answer.MayHaveMoved, answer.Neutral},
 		"named":               {[]string{"billing"}, "", finding.VerdictDegraded, answer.MaySkip, answer.Degraded},
 		"named, and declared": {[]string{"billing"}, "b", finding.VerdictHealthy, answer.HasMoved, answer.OK},
 	} {

@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -30,7 +31,7 @@ func MayHaveBeenTest(row flow.GroupPartition) bool {
 		return false
 	}
 	hasStopped := p.Outcome == finding.OutcomeUnknown && !row.ActiveOnTarget()
-	isNamed := len(f.Model.Snap.Scope.Groups) > 0
+	isNamed := !f.Model.IsForMove && slices.Contains(f.Model.Snap.Scope.Groups, flow.QuotePattern(row.Group))
 	return hasStopped || isNamed && !residence.IsBeingLeft(f) && f.IsGroupOffsetSyncOn() != tristate.No
 }
 
