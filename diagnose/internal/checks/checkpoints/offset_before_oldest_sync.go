@@ -206,8 +206,7 @@ func skipsAfterRewind(row flow.GroupPartition) bool {
 
 func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	if rows := m.GroupPartitions(); slices.ContainsFunc(rows, skipsAfterRewind) {
-		rewound := slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool { return !skipsAfterRewind(row) })
-		return repair.WithHomeFirst(rewound, []repair.Fix{repair.CatchUpOrRewindFix(m.Flow, rows)})
+		return repair.WithHomeFirst(rows, []repair.Fix{repair.CatchUpOrRewindFix(m.Flow, rows)})
 	}
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
 		"MirrorMaker 2 goes on once it has passed that offset sync on %s. A restart does not help.", m.Flow.Source)
