@@ -107,7 +107,8 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	row := Row{Case: Case{Flow: g.Flow, Finding: cause}, Groups: []string{g.Group}, Total: 1, DueSeconds: g.DueSeconds}
 	isStopped := slices.Contains(finding.Stops, g.Holdup) || g.Stalled
 	row.Effect, row.Harm, row.Count = effectOn(g, isStopped)
-	if cause != nil && cause.Code == codes.GroupActiveOnTarget && !g.Moved {
+	isAwayFromHome := cause != nil && cause.Code == codes.GroupHomeUnknown && row.Effect == MaySkip
+	if cause != nil && cause.Code == codes.GroupActiveOnTarget && !g.Moved || isAwayFromHome {
 		row.countReadOnTarget()
 	}
 	if row.Effect == MayHaveMoved && asksWhetherMoved(cause) {

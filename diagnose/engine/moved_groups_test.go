@@ -83,6 +83,7 @@ func TestNamedGroupThatOnlyAppearsToHaveMovedIsNotHealthy(t *testing.T) {
 		"not named":           {nil, "", finding.VerdictHealthy, answer.MayHaveMoved, answer.Neutral},
 		"matched":             {[]string{"bill*"}, "", finding.VerdictHealthy, answer.MayHaveMoved, answer.Neutral},
 		"named":               {[]string{"billing"}, "", finding.VerdictDegraded, answer.MaySkip, answer.Degraded},
+		"declared on source":  {[]string{"billing"}, "a", finding.VerdictDegraded, answer.MaySkip, answer.Degraded},
 		"named, and declared": {[]string{"billing"}, "b", finding.VerdictHealthy, answer.HasMoved, answer.OK},
 	} {
 		s := steadyFlow(t, "3.9.1", 0)

@@ -48,12 +48,17 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		if sourceOffset, sourceState := row.SourceOffset().Get(); sourceState == snapshot.Known && sourceOffset >= 0 {
 			bounds := offsetbounds.Of(row, sourceOffset)
 			out.Duplicates = bounds.DuplicatesIfResumedAt(stored.Offset)
-			if bounds.IsExceededBy(stored.Offset) && row.IsRunningOnSource() {
+			isDeclaredOnSource := !out.Moved && residence.Of(row.Flow, row.Group).Assigned.Home == residence.OnSource
+			if bounds.IsExceededBy(stored.Offset) && (row.IsRunningOnSource() || isDeclaredOnSource) {
+				where := "it runs on both clusters"
+				if !row.IsRunningOnSource() {
+					where = "it lives on " + row.Flow.Source
+				}
 				out.HasReadAhead = true
 				out.Skipped = finding.CountBetween(0, *bounds.SkippedIfResumedAt(stored.Offset).Max)
-				out.setUndetermined("committed.target", fmt.Sprintf("it runs on both clusters, and is further ahead on "+
+				out.setUndetermined("committed.target", fmt.Sprintf("%s, and is further ahead on "+
 					"%s. It skips %s, unless its consumers there have processed them",
-					row.Flow.Target, out.Skipped.WithNoun("record")))
+					where, row.Flow.Target, out.Skipped.WithNoun("record")))
 			}
 		}
 		if out.Moved && offsetbounds.RecordComparison(row) != nil {

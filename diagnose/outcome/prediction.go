@@ -28,7 +28,7 @@ type Prediction struct {
 	// Obstacle is set if unconsumed records may lie below the group's offset on the target, or below the offset that
 	// MirrorMaker 2 commits next.
 	Obstacle *offsetbounds.Obstacle
-	// HasReadAhead means that the members on the target are provably past a group that still runs on the source.
+	// HasReadAhead means that the members on the target are provably past a group that runs or lives on the source.
 	HasReadAhead bool
 }
 
