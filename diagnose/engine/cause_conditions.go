@@ -90,7 +90,7 @@ func isPastNewestSync(row flow.GroupPartition) bool {
 
 func haveSyncsRewound(row flow.GroupPartition) bool {
 	_, ok := syncs.LastSyncRewind(row)
-	return ok
+	return ok || syncs.IsSplitByPolicy(row)
 }
 
 // lostSyncsInRewind reports whether the offset syncs that the group needs were discarded when the connector re-read the source partition.

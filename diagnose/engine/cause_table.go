@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -109,6 +110,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.FlowNotFound, nil},
 	},
 	codes.TargetLacksRecords: {
+		{codes.OffsetSyncRewound, whenPartition(syncs.IsSplitByPolicy)},
 		{codes.CheckpointsOnWrongCluster, nil},
 	},
 	codes.RecordsDropped: {

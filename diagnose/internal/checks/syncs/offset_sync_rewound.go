@@ -50,14 +50,13 @@ func rewindUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownRe
 }
 
 func findRewind(row flow.GroupPartition) check.Problem {
-	r, exists := LastSyncRewind(row)
-	if !exists {
-		return nil
-	}
-	if change, isChange := r.asPolicyChange(); isChange {
+	if change, isChange := policyChangeOf(row); isChange {
 		return change
 	}
-	return r
+	if r, exists := LastSyncRewind(row); exists {
+		return r
+	}
+	return nil
 }
 
 // IsGroupAffectedBySyncRewind reports whether the group's offset still cannot be translated correctly because the
@@ -89,14 +88,11 @@ func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 
 // HasPassedSyncRewind reports whether the partition's last rewind no longer concerns the group.
 func HasPassedSyncRewind(row flow.GroupPartition) bool {
+	if change, isChange := policyChangeOf(row); isChange && change.mayStillReadEarlierTopic(row) {
+		return false
+	}
 	r, exists := LastSyncRewind(row)
-	if !exists {
-		return false
-	}
-	if change, isChange := r.asPolicyChange(); isChange && change.mayStillReadEarlierTopic(row) {
-		return false
-	}
-	return !IsGroupAffectedBySyncRewind(row, r) && r.unconsumedRepeats(row) <= 0
+	return exists && !IsGroupAffectedBySyncRewind(row, r) && r.unconsumedRepeats(row) <= 0
 }
 
 func (r syncRewind) affectedRows() (out []flow.GroupPartition) {

@@ -23,11 +23,25 @@ type policyChange struct {
 // KindPolicyChanged marks a change that has stopped the topics which groups may still read.
 const KindPolicyChanged = "policy changed"
 
-func (r syncRewind) asPolicyChange() (policyChange, bool) {
-	f := r.row.Flow
-	earlier, lastCheckpoint := earlierTargetTopic(f, r.row.Topic)
-	isRename := r.DownstreamDecreased && !r.UpstreamDecreased && earlier != "" && lastCheckpoint < r.After.Time
-	return policyChange{r, earlier}, isRename && policyChangeCache.PerFlow(f, hasChangedPolicy)
+// IsSplitByPolicy reports whether a changed policy explains why the partition's offset syncs do not fit the target topic.
+func IsSplitByPolicy(row flow.GroupPartition) bool {
+	_, isSplit := policyChangeOf(row)
+	return isSplit
+}
+
+func policyChangeOf(row flow.GroupPartition) (policyChange, bool) {
+	syncs := row.SyncSummary().OrZero()
+	if syncs == nil || !policyChangeCache.PerFlow(row.Flow, hasChangedPolicy) {
+		return policyChange{}, false
+	}
+	earlier, lastCheckpoint := earlierTargetTopic(row.Flow, row.Topic)
+	if r, hasRewound := LastSyncRewind(row); hasRewound && r.DownstreamDecreased {
+		return policyChange{r, earlier}, !r.UpstreamDecreased && earlier != "" && lastCheckpoint < r.After.Time
+	}
+	// An idle partition has no offset sync under the new name yet, and so no rewind.
+	end, isEndKnown := row.TargetLogEndOffset()
+	next := snapshot.Sync{Upstream: syncs.Newest.Upstream + 1}
+	return policyChange{syncRewind{row: row, before: syncs.Newest, After: next}, earlier}, earlier != "" && isEndKnown && end == 0
 }
 
 var (
@@ -39,7 +53,7 @@ var (
 // offset syncs went backwards. One such topic is enough, since a topic whose groups are idle gets no checkpoints.
 func hasChangedPolicy(f *flow.Flow) bool {
 	return slices.ContainsFunc(f.Syncs.OrZero().Partitions, func(p snapshot.PartitionSyncs) bool {
-		if p.LastRewind == nil {
+		if p.LastRewind == nil || p.LastRewind.After.Downstream >= p.LastRewind.Before.Downstream {
 			return false
 		}
 		earlier, last := earlierTargetTopic(f, p.Topic)
