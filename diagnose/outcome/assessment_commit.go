@@ -116,12 +116,14 @@ func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Ch
 	return pendingAt(stage, note)
 }
 
-// isBetweenCheckpointAndCommit reports whether the checkpoint is only seconds ahead, in a flow whose last round committed offsets.
-// A longer wait proves nothing without the settings, since the intervals may be shorter than their defaults.
+// isBetweenCheckpointAndCommit reports whether only the newest checkpoint waits, in a flow whose last round committed offsets. The
+// two jobs have their own timers, so that can last a whole round. If several wait, the intervals may be shorter than their defaults.
 func isBetweenCheckpointAndCommit(row flow.GroupPartition) bool {
 	f := row.Flow
 	wasReadable := !f.Model.IsFromPaste() && !f.Settings().UnknownReason.IsRequestFailure()
-	return wasReadable && uncommittedForMs(row) <= flow.DeadlineMarginMs && !IsJobIdle(f, finding.HoldupCommits)
+	checkpoint := row.Checkpoint().OrZero()
+	isOnlyOne := offsetbounds.CheckpointUncommittedSince(checkpoint) >= checkpoint.Time
+	return wasReadable && isOnlyOne && uncommittedForMs(row) <= oneSyncRoundMs(f) && !IsJobIdle(f, finding.HoldupCommits)
 }
 
 func uncommittedForMs(row flow.GroupPartition) int64 {
