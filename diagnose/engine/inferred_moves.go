@@ -36,3 +36,21 @@ func nameInferredMoves(r *finding.Report) {
 		flow.JoinTruncated(groups, 3), skipped.WithNoun("record"))
 	addCaution(&r.Summary, note, "to settle that, declare its home under homes: in .mm2doctor.yaml")
 }
+
+// mayOnlyBeTested reports whether a group would skip records if its apparent move was a test.
+func mayOnlyBeTested(g finding.GroupOutcome) bool {
+	return g.SkippedIfTest != nil && !g.SkippedIfTest.IsZeroCount()
+}
+
+// describeApparentMoves does not count the moved groups among those that would resume, since one of them may not.
+func describeApparentMoves(s *finding.Summary, resume, target string) string {
+	if s.MovedGroups == s.ExpectedGroups {
+		return everyGroupText(s) + " appear to have moved to " + target
+	}
+	others := "the others appear"
+	if s.MovedGroups == 1 {
+		others = "the other appears"
+	}
+	staying := finding.FormatCount(s.ExpectedGroups - s.MovedGroups)
+	return fmt.Sprintf("%s of %s groups %s, and %s to have moved", staying, finding.FormatCount(s.ExpectedGroups), resume, others)
+}

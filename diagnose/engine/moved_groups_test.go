@@ -97,3 +97,10 @@ func TestNamedGroupThatOnlyAppearsToHaveMovedIsNotHealthy(t *testing.T) {
 		}
 	}
 }
+
+func TestHeadlineDoesNotVouchForAnApparentMove(t *testing.T) {
+	r, _ := Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/moved/test-beside-stopped-group.json.gz"), Options{})
+	if want := "3 of 4 groups would resume correctly on dr, and the other appears to have moved"; !strings.HasPrefix(r.Summary.Text, want) {
+		t.Errorf("got %q, want %q", r.Summary.Text, want)
+	}
+}

@@ -49,7 +49,8 @@ func TestRejectedRecordMayBeInUnreadTopic(t *testing.T) {
 		}
 	})
 	r, _ := Run(s, Options{})
-	if fd := flows.FindingOf(r, "MM2D-119"); strings.Contains(fd.Cause, "compressed") || !strings.HasPrefix(fd.Suspect, "the record may be in a topic outside your selection") {
+	fd := flows.FindingOf(r, "MM2D-119")
+	if strings.Contains(fd.Cause, "compressed") || !strings.HasPrefix(fd.Suspect, "the record may be in a topic outside your selection") {
 		t.Errorf("cause %q, suspect %q", fd.Cause, fd.Suspect)
 	}
 }

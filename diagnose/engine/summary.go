@@ -60,6 +60,8 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	switch {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
 		setSummary(s, "group "+worst.Group+" "+worst.Text, "", "")
+	case s.ResumingGroups == s.ExpectedGroups && slices.ContainsFunc(groups, mayOnlyBeTested):
+		setSummary(s, describeApparentMoves(s, resume, targetOf(groups)), "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups == s.ExpectedGroups:
 		setSummary(s, everyGroupText(s)+" have moved to "+targetOf(groups), "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups > 0:
