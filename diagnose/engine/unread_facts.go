@@ -42,7 +42,7 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 		names = append(names, "the records themselves (--records)")
 	}
 	if slices.ContainsFunc(model.Flows, (*flow.Flow).LacksConnectURL) {
-		names = append(names, "the connectors' state (--connect-url)")
+		names = append(names, "the connectors' state and filters (--connect-url)")
 	}
 	if slices.ContainsFunc(model.Flows, isBlindToOppositeFlow) {
 		names = append(names, "the offset syncs of the opposite direction (they would show a loop)")
