@@ -12,6 +12,9 @@ import (
 
 // nameInferredMoves adds to the summary what is at stake if a move that nobody has confirmed was a test.
 func nameInferredMoves(r *finding.Report) {
+	if !slices.ContainsFunc(r.Groups, mayOnlyBeTested) {
+		return
+	}
 	var groups, shownAsSkips []string
 	for _, row := range answer.Of(r).Rows {
 		if row.Effect == answer.MaySkip {
