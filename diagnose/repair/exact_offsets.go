@@ -166,9 +166,9 @@ func groupBy[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
 	return groups
 }
 
-// CatchUpOrRewindFix is for groups that were rewound on the source below every offset sync. No checkpoint replaces their old one.
-func CatchUpOrRewindFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
+// CatchUpOrRewindFixes is for groups that were rewound on the source below every offset sync. No checkpoint replaces their old one.
+func CatchUpOrRewindFixes(f *flow.Flow, rows []flow.GroupPartition) []Fix {
 	text := fmt.Sprintf("Let the group catch up on %s before a failover: MirrorMaker 2 cannot translate the rewound offset, and may "+
 		"commit its old checkpoint again. To fail over earlier, rewind it on %s; the plan says how to make that last.", f.Source, f.Target)
-	return Fix{Mode: mm2.ModeKafka, Text: text, Steps: SetExactOffsetsSteps(f, rows, "--allow-rewind")}
+	return WithHomeFirst(rows, KafkaFix(text, 0, SetExactOffsetsSteps(f, rows, "--allow-rewind")...))
 }

@@ -206,7 +206,7 @@ func skipsAfterRewind(row flow.GroupPartition) bool {
 
 func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	if rows := m.GroupPartitions(); slices.ContainsFunc(rows, skipsAfterRewind) {
-		return repair.WithHomeFirst(rows, []repair.Fix{repair.CatchUpOrRewindFix(m.Flow, rows)})
+		return repair.CatchUpOrRewindFixes(m.Flow, rows)
 	}
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
 		"MirrorMaker 2 goes on once it has passed that offset sync on %s. A restart does not help.", m.Flow.Source)

@@ -257,7 +257,7 @@ func (offsetAhead) FixesAllGroups() bool { return true }
 func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	problems := check.ProblemsOfType[offsetAhead](m)
 	if slices.ContainsFunc(problems, offsetAhead.keepsItsCheckpoint) {
-		return repair.WithHomeFirst(m.GroupPartitions(), []repair.Fix{repair.CatchUpOrRewindFix(m.Flow, m.GroupPartitions())})
+		return repair.CatchUpOrRewindFixes(m.Flow, m.GroupPartitions())
 	}
 	var aboveCheckpoint []flow.GroupPartition
 	for _, p := range problems {
