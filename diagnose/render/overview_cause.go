@@ -76,7 +76,8 @@ func (p *printer) sayOpenQuestion(s *statements) {
 	wait := p.waitCommand()
 	switch {
 	case down >= 0:
-		s.say(term.LabelFix, "Check whether MirrorMaker 2 is running for "+p.clean(p.report.Flows[down].Name)+". Start it if it is not, and restart it if it hangs.")
+		s.say(term.LabelFix, "Check whether MirrorMaker 2 is running for "+p.clean(p.report.Flows[down].Name)+". "+
+			"Start it if it is not, and restart it if it hangs.")
 	case q == nil && p.report.AwaitsOnlyCheckpoints():
 		s.say(term.LabelFix, "Wait for the next checkpoint. It shows whether traffic has just resumed, or checkpoints have stopped.")
 	case q == nil && wait != "":
