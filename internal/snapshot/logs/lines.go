@@ -138,7 +138,8 @@ func eachLine(r io.Reader, see func(string)) error {
 		others := string(buffered[:bytes.LastIndexByte(buffered, '\n')+1])
 		_, _ = in.Discard(len(others)) // discarding buffered bytes cannot fail
 		for _, text := range []string{first, others} {
-			for line := range strings.Lines(text) {
+			// Mail and ticket systems turn some spaces into no-break spaces.
+			for line := range strings.Lines(strings.ReplaceAll(text, "\u00a0", " ")) {
 				see(strings.TrimRight(strings.TrimSuffix(line, "\n"), "\r"))
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -323,5 +324,24 @@ func BenchmarkReadLog(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestNoBreakSpaceIsReadAsSpace(t *testing.T) {
+	const start = "[2027-01-03 10:00:00,000] INFO Kafka version: 3.9.1 (org.apache.kafka.common.utils.AppInfoParser:125)\n"
+	const failure = "[2027-01-03 10:00:05,100] ERROR [MirrorSourceConnector|task-0] WorkerSourceTask{id=MirrorSourceConnector-0} Task threw an " +
+		"uncaught and unrecoverable exception (org.apache.kafka.connect.runtime.WorkerTask:234)\n" +
+		"org.apache.kafka.common.errors.RecordTooLargeException: The message is 2000088 bytes when serialized\n"
+	want := read(t, start+failure)
+	if len(want.Errors) != 1 {
+		t.Fatalf("%d errors in the plain log, want 1", len(want.Errors))
+	}
+	for i, c := range failure {
+		if c != ' ' {
+			continue
+		}
+		if got := read(t, start+failure[:i]+"\u00a0"+failure[i+1:]); !reflect.DeepEqual(got, want) {
+			t.Errorf("with a no-break space after %q:\n got %+v\nwant %+v", failure[:i], got, want)
+		}
 	}
 }
