@@ -13,6 +13,9 @@ import (
 
 const helpAll = "--help-all"
 
+// outputFlag is in the short help of every command that has it, because scripts need it.
+const outputFlag = "output"
+
 // overview is the top help. It groups the commands by task; --help-all lists them all.
 const overview = `Would your consumers resume correctly if they failed over now?
 
@@ -46,7 +49,7 @@ func printHelp(c *cobra.Command, args []string) {
 	case c.Name() == connectionTopic:
 		page.flags = connectionFlags()
 	case hasShortHelp && !wantsAll:
-		page.description, page.flags = "", namedFlags(c, strings.Fields(names))
+		page.description, page.flags = "", namedFlags(c, append(strings.Fields(names), outputFlag))
 		page.more = []string{c.CommandPath() + " " + helpAll}
 	default:
 		hideConnectionFlags(c)
@@ -61,7 +64,7 @@ func printHelp(c *cobra.Command, args []string) {
 func namedFlags(c *cobra.Command, names []string) *pflag.FlagSet {
 	flags := new(pflag.FlagSet)
 	for _, name := range names {
-		if f := c.Flags().Lookup(name); f != nil {
+		if f := c.Flags().Lookup(name); f != nil && flags.Lookup(name) == nil {
 			flags.AddFlag(f)
 		}
 	}
@@ -82,10 +85,14 @@ func handleHelpAll(root *cobra.Command, args []string) bool {
 	return true
 }
 
-// registerCompletions sets up shell completion for the values of flags that several commands have.
+// registerCompletions sets up shell completion for files, and for the values of flags that several commands have.
 func registerCompletions(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		registerCompletions(c)
+		if takesArguments := c.Use != c.Name(); takesArguments && c.HasSubCommands() {
+			// Cobra would offer only the subcommands.
+			c.ValidArgsFunction = cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault)
+		}
 		cmdline.CompleteFlag(c, "fail-on", "error", "warning", "info", "never")
 		cmdline.CompleteFlag(c, "partitions", "all", "problems", "none")
 	}

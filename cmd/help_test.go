@@ -159,3 +159,35 @@ func TestAllHelpHasOneLayout(t *testing.T) {
 		}
 	}
 }
+
+func TestHelpShowsTheOutputFlag(t *testing.T) {
+	for _, c := range allCommands() {
+		_, help, _ := run(append(strings.Fields(c.CommandPath())[1:], "--help")...)
+		if hasFlag := c.Flags().Lookup("output") != nil; hasFlag != strings.Contains(help, "-o, --output") {
+			t.Errorf("%s has --output: %v, but its help is\n%s", c.CommandPath(), hasFlag, help)
+		}
+	}
+}
+
+func TestFilesCompleteWhereverOneIsTaken(t *testing.T) {
+	fileArgument := regexp.MustCompile(`CONFIG|FILE|PLAN|JOURNAL|SNAPSHOT`)
+	tried := 0
+	for _, c := range allCommands() {
+		typed := strings.Fields(c.CommandPath())[1:]
+		for _, argument := range strings.Fields(c.Use)[1:] {
+			if fileArgument.MatchString(argument) {
+				tried++
+				if _, out, _ := run(slices.Concat([]string{cobra.ShellCompRequestCmd}, typed, []string{"mm2.p"})...); out != ":0\n" {
+					t.Errorf("%q completes %q, not a file", typed, out)
+				}
+			}
+			typed = append(typed, "word")
+		}
+	}
+	if tried < 20 {
+		t.Errorf("only %d arguments are files", tried)
+	}
+	if _, out, _ := run(cobra.ShellCompRequestCmd, "translate", "ap"); !strings.HasPrefix(out, "apply\t") {
+		t.Errorf("translate ap completes %q", out)
+	}
+}
