@@ -27,8 +27,12 @@ WORDS may be a symptom, a term from a report, a setting, a group state, an excep
 or a log line; - reads them from standard input.`,
 		Example: "  mm2doctor explain 302\n  mm2doctor explain group does not exist on target\n  mm2doctor explain checkpoint\n  mm2doctor explain --list",
 		RunE: func(_ *cobra.Command, args []string) error {
-			if list || len(args) == 0 {
+			if list {
 				return listCodes(s.Out)
+			}
+			if len(args) == 0 {
+				_, err := fmt.Fprint(s.Out, index)
+				return err
 			}
 			words := strings.Join(args, " ")
 			if words == "-" {
