@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -72,23 +73,59 @@ func checkStagesAgree(t *testing.T, screen, verbose string) {
 	}
 }
 
-func TestDemoTellsTheStoryInThreeScreens(t *testing.T) {
+func TestDemoTellsTheStoryInTwoScreens(t *testing.T) {
 	t.Parallel()
 	whole, _, hasEnded := strings.Cut(wholeDemoScreen(), "\nThe demo clusters have stopped.")
-	screens := regexp.MustCompile(`\n\d/3 .*\n`).Split(whole, -1)[1:]
-	if len(screens) != 3 || !hasEnded {
+	screens := regexp.MustCompile(`\n\d/2 .*\n`).Split(whole, -1)[1:]
+	if len(screens) != 2 || !hasEnded {
 		t.Fatalf("%d screens:\n%s", len(screens), whole)
 	}
 	for i, want := range []struct{ command, content string }{
-		{"diagnose mm2.properties", `(?s)MM2D-301.*no usable offset`},
-		{"diagnose mm2.properties --group app-00", `(?s)Fix +1. set in mm2.properties:\s+a->b.sync.group.offsets.enabled = true` +
+		{"diagnose mm2.properties --group billing", `(?s)MM2D-301.*billing has no usable offset on b, so it would skip 304-323 records` +
+			`.*Fix +1. set in mm2.properties:\s+a->b.sync.group.offsets.enabled = true` +
 			`.*checkpoint +3533 +3369.*target commit +none`},
-		{"translate mm2.properties", `(?s)33 offsets to set on b.*Skipped: 0, proved`},
+		{"translate mm2.properties", `(?s)33 offsets to set on b.*billing +6 +0 .*Skipped: 0, proved`},
 	} {
 		command, output, _ := strings.Cut(screens[i], "\n")
 		fits := strings.Count(output, "\n") <= term.StandardRows && !regexp.MustCompile(`.{81}`).MatchString(output)
 		if command != "$ mm2doctor "+want.command || !fits || !regexp.MustCompile(want.content).MatchString(output) {
 			t.Errorf("screen %d:\n%s", i+1, screens[i])
+		}
+	}
+}
+
+func TestDemoSaysCauseAndFixOnce(t *testing.T) {
+	t.Parallel()
+	story := wholeDemoScreen()
+	for _, label := range []string{"\nCause ", "\nFix "} {
+		if times := strings.Count(story, label); times != 1 {
+			t.Errorf("%q is printed %d times:\n%s", label, times, story)
+		}
+	}
+	if recordedID := regexp.MustCompile(`app-\d|\bg-\w`).FindString(story); recordedID != "" {
+		t.Errorf("the story names %s:\n%s", recordedID, story)
+	}
+}
+
+func TestDemoCleansUpAfterClosedPipe(t *testing.T) {
+	host.Need(t, host.Signals())
+	t.Parallel()
+	for _, args := range [][]string{{"demo"}, {"demo", "--keep"}} {
+		reader, writer, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		reader.Close()
+		var messages strings.Builder
+		dir, c := t.TempDir(), exec.Command("mm2doctor", args...)
+		c.Env, c.Stdout, c.Stderr = append(os.Environ(), "TMPDIR="+dir), writer, &messages
+		ended := c.Run()
+		writer.Close()
+		if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
+			t.Errorf("%q leaves %v: %v", args, left, err)
+		}
+		if ended == nil || ended.Error() != "signal: broken pipe" || strings.Contains(messages.String(), "mm2doctor: ") {
+			t.Errorf("%q ends with %v:\n%s", args, ended, &messages)
 		}
 	}
 }

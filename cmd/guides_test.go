@@ -30,16 +30,16 @@ type guide struct {
 }
 
 var guides = map[string]guide{
-	"README.md":            {scenario: "group-offset-sync-disabled", exitCodes: []int{1, 1, 0}},
-	"tour.md":              {scenario: "healthy", exitCodes: []int{0, 0, 0}},
-	"reading-a-report.md":  {scenario: "group-active-on-target", exitCodes: []int{1, 0}},
-	"prepare.md":           {scenario: "healthy", exitCodes: []int{0, 0, 0, 0, 0, 0, 0}},
-	"planned-migration.md": {scenario: "healthy", exitCodes: []int{1, 0, 0, 0, 0, 0}},
-	"incident.md": {scenario: "group-offset-sync-disabled", exitCodes: []int{1, 0, 0, 0},
+	"README.md":            {scenario: demo.DefaultScenarioName, exitCodes: []int{1}},
+	"tour.md":              {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0}},
+	"reading-a-report.md":  {scenario: "shop-with-test-consumer", exitCodes: []int{1, 0}},
+	"prepare.md":           {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0, 0, 0, 0, 0}},
+	"planned-migration.md": {scenario: demo.ShopScenarioName, exitCodes: []int{1, 0, 0, 0, 0, 0}},
+	"incident.md": {scenario: demo.DefaultScenarioName, exitCodes: []int{1, 0, 0, 0},
 		before: map[string]func(*reader){"--wait": (*reader).applyFix}},
-	"failover.md": {scenario: "healthy", exitCodes: []int{0},
+	"failover.md": {scenario: demo.ShopScenarioName, exitCodes: []int{0},
 		before: map[string]func(*reader){"--source-lost": (*reader).saveState}},
-	"translate.md": {scenario: "healthy", exitCodes: []int{0, 0, 0, 0, 3, 0},
+	"translate.md": {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0, 0, 3, 0},
 		before: map[string]func(*reader){"--journal": (*reader).stopSourceConsumers, "diagnose": (*reader).loseUnpreparedSource}},
 	"ci.md": {exitCodes: []int{0, 1, 1, 0},
 		before: map[string]func(*reader){"cat mm2.properties": (*reader).writeFaultyConfig}},
@@ -127,8 +127,8 @@ type reader struct {
 	clusters *demo.ClusterPair
 }
 
-// runningGroup is the group that has a consumer in the healthy demo.
-const runningGroup = "g-active"
+// runningGroup is the group that has a consumer in the demo's shop.
+const runningGroup = "shipping"
 
 var (
 	stopRequest  = regexp.MustCompile(`^YOU +Stop the (?:test )?consumers on "(\w)"`)
@@ -168,7 +168,7 @@ func (r *reader) stopSourceConsumers() {
 
 // loseUnpreparedSource changes to clusters without group offset sync, which is MirrorMaker 2's default, and makes their source unreachable.
 func (r *reader) loseUnpreparedSource() {
-	r.scenario = "group-offset-sync-disabled"
+	r.scenario = demo.DefaultScenarioName
 	r.startClusters(false)
 	text, err := os.ReadFile(r.clusters.PropertiesPath)
 	r.must(err)

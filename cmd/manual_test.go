@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/program"
+	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/manual"
 )
 
@@ -168,7 +169,7 @@ func commandLines(t *testing.T, page string) (lines []string) {
 type workspace struct {
 	dir   string
 	env   []string
-	names *strings.Replacer // replaces the manual's hosts and group with those of the test clusters
+	names *strings.Replacer // replaces the manual's hosts with those of the test clusters
 }
 
 func newWorkspace(t *testing.T) *workspace {
@@ -178,13 +179,13 @@ func newWorkspace(t *testing.T) *workspace {
 			t.Fatal(err)
 		}
 	}
-	pair := program.StartDemoClusters(t, "healthy", false)
+	pair := program.StartDemoClusters(t, demo.ShopScenarioName, false)
 	originals := t.TempDir()
 	worker := httptest.NewServer(connectWorker(originals))
 	t.Cleanup(worker.Close)
 	d := &workspace{dir: filepath.Dir(pair.PropertiesPath),
 		names: strings.NewReplacer("kafka-a:9092", pair.SourceAddrs[0], "kafka-b:9092", pair.TargetAddrs[0],
-			"http://connect:8083", worker.URL, "billing", "app-00"),
+			"http://connect:8083", worker.URL),
 		env: append(os.Environ(), "DESK="+originals, "SOURCE_ARN=source", "CHECKPOINT_ARN=checkpoint")}
 	files, err := txtar.ParseFile("testdata/manual/desk.txtar")
 	must(err)

@@ -17,23 +17,20 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-const (
-	cutoverDemoName = "cutover"
-	healthyScenario = "healthy"
-)
+const cutoverDemoName = "cutover"
 
 // cutover runs demo cutover: it starts two healthy demo clusters and moves all consumer groups from one to the other.
 func (o *demoOptions) cutover(ctx context.Context) error {
 	if o.Fixed || o.Keep || len(o.Args) > 0 {
-		return problem.Usagef("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo healthy --keep")
+		return problem.Usagef("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo shop --keep")
 	}
-	p, err := startClusters(ctx, healthyScenario, false)
+	p, err := startClusters(ctx, demo.ShopScenarioName, false)
 	if err != nil {
 		return err
 	}
 	defer p.Close()
 	// The wave's files go next to mm2.properties, and are removed with it.
-	if err := cmp.Or(os.Chdir(filepath.Dir(p.PropertiesPath)), p.StartConsumer(ctx, demo.Source, "app-00")); err != nil {
+	if err := cmp.Or(os.Chdir(filepath.Dir(p.PropertiesPath)), p.StartConsumer(ctx, demo.Source, demo.ShopGroup)); err != nil {
 		return problem.Wrap(problem.Incomplete, err)
 	}
 	file := filepath.Base(p.PropertiesPath)
@@ -54,7 +51,7 @@ func (o *demoOptions) cutover(ctx context.Context) error {
 	if err := o.show(ctx, afterFix, "cutover status", cutovercmd.NewStatus(o.streams), file, "-q"); err != nil {
 		return err
 	}
-	fmt.Fprintln(o.streams.Err, "\nThe demo clusters and the wave's files are gone.\nTo try it yourself: mm2doctor demo healthy --keep")
+	fmt.Fprintln(o.streams.Err, "\nThe demo clusters and the wave's files are gone.\nTo try it yourself: mm2doctor demo shop --keep")
 	return nil
 }
 

@@ -37,8 +37,8 @@ func New(s *term.Streams) *cobra.Command {
 		Use:   "demo [SCENARIO]",
 		Short: "Diagnose two deliberately broken embedded clusters; needs no Kafka or Java",
 		Long: `Starts two brokers inside this process, loads records written by a real MirrorMaker 2, breaks offset replication in one of
-many ways, and runs diagnose against them over TCP. Without arguments, group offset sync is disabled, and demo shows three
-screens: all groups, the offsets of one group, and the translate plan. It exits 0 if the problem was detected. demo SCENARIO
+many ways, and runs diagnose against them over TCP. Without arguments, a shop has forgotten group offset sync: demo shows
+what a failover would do to billing, why, and the exact offsets. It exits 0 if the problem was detected. demo SCENARIO
 exits with the exit code of diagnose. --keep skips the diagnosis, keeps the clusters running for up to an hour, and prints
 commands to try on them.
 
@@ -108,6 +108,7 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 		}
 		return nil
 	}
+	defer deferClosedPipe(o.streams)()
 	if o.Name == cutoverDemoName {
 		return o.cutover(ctx)
 	}
@@ -133,13 +134,13 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 		return problem.Wrap(problem.Incomplete, err)
 	}
 	file, symptom := filepath.Base(p.PropertiesPath), s.Symptom
+	if o.Name == "" && len(o.Args) == 0 && !o.Fixed {
+		return o.tellStory(ctx, s, file)
+	}
 	if o.Fixed {
 		symptom = cmp.Or(s.Cure, "after the fix")
 	}
 	o.say("demo " + s.Name + ": " + symptom)
-	if o.Name == "" && len(o.Args) == 0 {
-		return o.tellStory(ctx, s, file)
-	}
 	return o.diagnose(ctx, s, file)
 }
 
@@ -159,8 +160,8 @@ func (o *demoOptions) diagnose(ctx context.Context, s demo.Scenario, file string
 	if err := execute(ctx, c, append(args, o.Args...)); err != nil {
 		return err
 	}
-	if o.Name == healthyScenario && len(o.Args) == 0 {
-		fmt.Fprintln(o.streams.Err, "\nTo see these groups move to b: mm2doctor demo cutover")
+	if s.IsHealthy() && len(o.Args) == 0 {
+		fmt.Fprintln(o.streams.Err, "\nTo see groups move to b: mm2doctor demo cutover")
 	}
 	return nil
 }
@@ -236,14 +237,17 @@ func keepRunning(ctx context.Context, o *demoOptions, s demo.Scenario, p *demo.C
 	line(me, "watch", file, "--listen", "127.0.0.1:9464")
 	line(me, "translate", file)
 	line(me, "records", "checkpoints", file)
-	if !o.Fixed && s.ExpectedFindingCode != "" {
+	if !o.Fixed && !s.IsHealthy() {
 		line(me, "explain", s.ExpectedFindingCode)
 	}
-	if s.Name == healthyScenario {
+	if s.IsHealthy() {
 		line(me, "cutover", "check", file)
 		fmt.Fprintln(o.streams.Out, "\nWhen cutover run in that directory asks you to stop or start consumers,\nthe demo does it for you.")
 	} else { // the scenario's fault may block a cutover, and the user cannot fix it on the demo clusters
-		fmt.Fprintln(o.streams.Out, "\nTo try cutover, start healthy clusters instead:", cmdline.ShellLine([]string{me}), "demo healthy --keep")
+		fmt.Fprintln(o.streams.Out, "\nTo try cutover, start healthy clusters instead:", cmdline.ShellLine([]string{me}), "demo shop --keep")
+	}
+	if o.streams.FirstWriteError() != nil {
+		return nil // nobody has learnt where the clusters are; the command's end reports the lost output
 	}
 	played := make(chan error, 1)
 	go func() {

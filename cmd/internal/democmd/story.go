@@ -8,16 +8,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
-// tellStory shows three screens: all groups, the offsets of one group, and the plan that sets them exactly.
+const storySetting = "A shop runs on cluster a. MirrorMaker 2 replicates its orders and payments to the standby b, and every " +
+	"connector is RUNNING. Tonight, the consumers are to fail over."
+
+// tellStory shows what a failover would do to one group and why, and then the plan that sets all offsets exactly.
 func (o *demoOptions) tellStory(ctx context.Context, s demo.Scenario, file string) error {
-	if err := o.show(ctx, "1/3  Could the groups fail over from cluster a to cluster b?", "diagnose", o.detectingCommand(s), file); err != nil {
-		return err
-	}
-	question := "2/3  How far does the offset of one group get?"
+	o.say(storySetting)
+	question := "1/2  Would " + s.Group + " resume correctly on b?"
 	if err := o.show(ctx, question, "diagnose", o.detectingCommand(s), file, "--group", s.Group); err != nil {
 		return err
 	}
-	if err := o.show(ctx, "3/3  Which offsets would be exact on b?", "translate", translatecmd.New(o.streams), file); err != nil {
+	if err := o.show(ctx, "2/2  At which offsets would every group resume exactly?", "translate", translatecmd.New(o.streams), file); err != nil {
 		return err
 	}
 	fmt.Fprintln(o.streams.Err, "\nThe demo clusters have stopped.\nTo try the commands yourself: mm2doctor demo --keep")
