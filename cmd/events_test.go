@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -23,6 +24,7 @@ func TestEventReferenceMatchesTheCode(t *testing.T) {
 	follow := readFiles(t, "../translate/follow/*.go")
 	cutover := readFiles(t, "../translate/cutover/*.go")
 	addedByChecklist := submatches(`json:"(\w+)`, readFiles(t, "../translate/cutover/render/checklist.go"))
+	fieldsInSchema := eventFields(t)
 	for _, tt := range []struct {
 		section, table string
 		want           []string
@@ -43,12 +45,37 @@ func TestEventReferenceMatchesTheCode(t *testing.T) {
 		for _, row := range screens.TableRows(section, tt.table) {
 			got = append(got, strings.Split(row[0], ", ")...)
 		}
+		if tt.table == "field" {
+			got = fieldsInSchema[tt.section]
+		}
 		slices.Sort(got)
 		slices.Sort(tt.want)
 		if want := slices.Compact(tt.want); len(got) == 0 || !slices.Equal(got, want) {
 			t.Errorf("%s, table %q:\npage %q\ncode %q", tt.section, tt.table, got, want)
 		}
 	}
+}
+
+// eventFields returns the described fields in the schema of the events, by the title of their definition.
+func eventFields(t *testing.T) map[string][]string {
+	var schema struct {
+		Definitions map[string]struct {
+			Title      string
+			Properties map[string]struct{ Description string }
+		} `json:"$defs"`
+	}
+	if err := json.Unmarshal([]byte(readFiles(t, "../docs/schema/events.schema.json")), &schema); err != nil {
+		t.Fatal(err)
+	}
+	fields := map[string][]string{}
+	for _, definition := range schema.Definitions {
+		for name, property := range definition.Properties {
+			if property.Description != "" {
+				fields[definition.Title] = append(fields[definition.Title], name)
+			}
+		}
+	}
+	return fields
 }
 
 // readFiles joins the files that match a pattern, except for tests.
