@@ -59,6 +59,9 @@ var glossaryAliases = map[string]string{
 	"mostly rounding":          "rounding",
 	"proofs":                   "proved",
 	"consumer lag":             "lag",
+	"source":                   "flow",
+	"target":                   "flow",
+	"read rate":                "read budget",
 	"dedicated":                "dedicated mode",
 }
 

@@ -19,7 +19,8 @@ func TestGlossaryKeepsItsFormerName(t *testing.T) {
 func TestGlossaryEntry(t *testing.T) {
 	page, _ := manual.Guide("glossary")
 	for heading, aliases := range map[string][]string{
-		"flow":                nil,
+		"flow":                {"source", "target"},
+		"read budget":         {"read rate"},
 		"stage":               {"link", "links"},
 		"target topic":        {"copy", "remote topic", "replicated topic", "mirror topics"},
 		"offset sync":         {"Offset-Syncs", "offset_sync"},
