@@ -31,10 +31,10 @@ type guide struct {
 
 var guides = map[string]guide{
 	"README.md":            {scenario: demo.DefaultScenarioName, exitCodes: []int{1}},
-	"tour.md":              {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0}},
+	"tour.md":              {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0}},
 	"reading-a-report.md":  {scenario: "shop-with-test-consumer", exitCodes: []int{1, 0}},
-	"prepare.md":           {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0, 0, 0, 0, 0}},
-	"planned-migration.md": {scenario: demo.ShopScenarioName, exitCodes: []int{1, 0, 0, 0, 0, 0}},
+	"prepare.md":           {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0, 0, 0}},
+	"planned-migration.md": {scenario: demo.ShopScenarioName, exitCodes: []int{1, 0, 0, 0, 0}},
 	"incident.md": {scenario: demo.DefaultScenarioName, exitCodes: []int{1, 0, 0, 0},
 		before: map[string]func(*reader){"--wait": (*reader).applyFix}},
 	"failover.md": {scenario: demo.ShopScenarioName, exitCodes: []int{0},
