@@ -55,7 +55,7 @@ func questionOn(row flow.GroupPartition, guesses []guess) *finding.OpenQuestion 
 	q := &finding.OpenQuestion{Flow: row.Flow.Name(), Subject: row.FindingSubject(), LikelyCauses: likelyCauses(guesses)}
 	var flag string
 	q.Advice, flag = decidingFlag(row)
-	q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(row.Flow), repair.SelectionFlags(row.Flow.Model.Snap.Scope), flag)
+	q.Command = repair.DiagnoseAgainCommand(row.Flow, flag)
 	return q
 }
 
@@ -200,7 +200,7 @@ func questionOnPassedOverCommit(row flow.GroupPartition) *finding.OpenQuestion {
 		return q
 	}
 	q.Advice = "Add " + repair.DeploymentPhrasesFor(f).LogLocation + ", which has its version and any rejected commit:"
-	q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(f), repair.SelectionFlags(f.Model.Snap.Scope), "mm2.log")
+	q.Command = repair.DiagnoseAgainCommand(f, "mm2.log")
 	return q
 }
 

@@ -43,7 +43,7 @@ func silentWorkerQuestion(f *flow.Flow) *finding.OpenQuestion {
 	if len(advertised) > 0 && !slices.ContainsFunc(advertised, isGiven) {
 		var flag string
 		q.Advice, flag = repair.ConnectURLFlag(f.Dst)
-		q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(f), repair.SelectionFlags(f.Model.Snap.Scope), flag)
+		q.Command = repair.DiagnoseAgainCommand(f, flag)
 	}
 	return q
 }

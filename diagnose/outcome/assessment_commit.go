@@ -123,12 +123,7 @@ func isBetweenCheckpointAndCommit(row flow.GroupPartition) bool {
 	wasReadable := !f.Model.IsFromPaste() && !f.Settings().UnknownReason.IsRequestFailure()
 	checkpoint := row.Checkpoint().OrZero()
 	isOnlyOne := offsetbounds.CheckpointUncommittedSince(checkpoint) >= checkpoint.Time
-	return wasReadable && isOnlyOne && uncommittedForMs(row) <= oneSyncRoundMs(f) && !IsJobIdle(f, finding.HoldupCommits)
-}
-
-func uncommittedForMs(row flow.GroupPartition) int64 {
-	model := row.Flow.Model
-	return model.SnapshotStartMs - model.WriteTime(offsetbounds.CheckpointUncommittedSince(row.Checkpoint().OrZero()))
+	return wasReadable && isOnlyOne && offsetbounds.UncommittedForMs(row) <= oneSyncRoundMs(f) && !IsJobIdle(f, finding.HoldupCommits)
 }
 
 // targetLogStartUnknownReason returns why the log start offset of an existing target partition is unknown, or nil.

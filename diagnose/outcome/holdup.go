@@ -69,7 +69,7 @@ func IsCommitInDoubt(row flow.GroupPartition) bool {
 	if offsetbounds.IsCommitLate(row) {
 		return true
 	}
-	return f.IsGroupOffsetSyncOn() == tristate.Unknown && uncommittedForMs(row) > oneSyncRoundMs(f) && IsJobIdle(f, finding.HoldupCommits)
+	return f.IsGroupOffsetSyncOn() == tristate.Unknown && offsetbounds.UncommittedForMs(row) > oneSyncRoundMs(f) && IsJobIdle(f, finding.HoldupCommits)
 }
 
 func oneSyncRoundMs(f *flow.Flow) int64 { return f.GroupSyncDeadlineMs()/2 + flow.DeadlineMarginMs }

@@ -22,6 +22,11 @@ func MM2DoctorCommand(parts ...string) string {
 	return "mm2doctor " + strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " ")
 }
 
+// DiagnoseAgainCommand repeats the diagnosis of a flow, for the same groups and topics, with one more piece of evidence.
+func DiagnoseAgainCommand(f *flow.Flow, evidenceArgs string) string {
+	return MM2DoctorCommand("diagnose", MM2DoctorFlowArgs(f), SelectionFlags(f.Model.Snap.Scope), evidenceArgs)
+}
+
 // MM2DoctorInputArgs returns the arguments with which an mm2doctor command reaches this flow: those of the run that
 // prints the command, without pasted output. The command must select the flow, unless there is only one.
 func MM2DoctorInputArgs(f *flow.Flow) string {

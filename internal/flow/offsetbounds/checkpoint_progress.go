@@ -88,9 +88,13 @@ func MayBeFrozenByRestart(row flow.GroupPartition) (loaded snapshot.Sync, mayBeF
 // IsCommitLate takes a partition whose checkpoint is not committed, and reports whether it has waited longer than usual. That is
 // a reason for doubt, whereas IsCommitOverdue is one for a finding.
 func IsCommitLate(row flow.GroupPartition) bool {
-	f := row.Flow
-	since := f.Model.WriteTime(CheckpointUncommittedSince(row.Checkpoint().OrZero()))
-	return !f.CheckpointTaskJustStarted() && f.Model.SnapshotStartMs-since > f.GroupSyncDeadlineMs()
+	return !row.Flow.CheckpointTaskJustStarted() && UncommittedForMs(row) > row.Flow.GroupSyncDeadlineMs()
+}
+
+// UncommittedForMs returns how long the partition's checkpoint has waited for its commit on the target.
+func UncommittedForMs(row flow.GroupPartition) int64 {
+	model := row.Flow.Model
+	return model.SnapshotStartMs - model.WriteTime(CheckpointUncommittedSince(row.Checkpoint().OrZero()))
 }
 
 // IsCommitOverdue reports whether a healthy MirrorMaker 2 would have committed the checkpoint by now. It is false just after a task start.

@@ -160,10 +160,8 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 
 // stopAndRewindFix is for consumers that have read ahead on the target. Its first step lists them.
 func stopAndRewindFix(f *flow.Flow, rows []flow.GroupPartition, consumers, closing string) repair.Fix {
-	return repair.Fix{
-		Mode:   mm2.ModeKafka,
-		WaitMs: repair.NextCommitWaitMs(f),
-		Text:   fmt.Sprintf("Stop its consumers on %s, and rewind it: MirrorMaker 2 never lowers an offset. %s", f.Target, closing),
-		Steps:  append([]repair.Step{stopConsumersStep(f, rows[0].Group, ": "+consumers)}, repair.RewindAfterStopSteps(f, rows)...),
-	}
+	fix := stopConsumersFix(f, rows[0].Group, consumers, closing)
+	fix.Text = fmt.Sprintf("Stop its consumers on %s, and rewind it: MirrorMaker 2 never lowers an offset. %s", f.Target, closing)
+	fix.Steps = append(fix.Steps, repair.RewindAfterStopSteps(f, rows)...)
+	return fix
 }

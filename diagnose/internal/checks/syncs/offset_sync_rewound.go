@@ -228,9 +228,9 @@ func (r syncRewind) describeSourceReplicatedAgain(fd *finding.Finding) {
 
 func (r syncRewind) describeTargetRecreated(fd *finding.Finding) {
 	fd.Slug = slugs.TargetRecreated
-	why := fmt.Sprintf("the target partition %s-%d was recreated or truncated", r.row.TargetTopicName, r.row.Part)
 	fd.Cause = fmt.Sprintf("the target offset in the offset syncs of %s dropped from %d to %d, while the source "+
-		"offset advanced from %d to %d: %s", r.partition(), r.before.Downstream, r.After.Downstream, r.before.Upstream, r.After.Upstream, why)
+		"offset advanced from %d to %d: the target partition %s-%d was recreated or truncated",
+		r.partition(), r.before.Downstream, r.After.Downstream, r.before.Upstream, r.After.Upstream, r.row.TargetTopicName, r.row.Part)
 	fd.Consequence = fmt.Sprintf("Committed offsets below %d are translated for the old contents of the target "+
 		"topic. The translated offsets now refer to other records, or are beyond the log end offset.",
 		r.After.Upstream)

@@ -227,7 +227,7 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f := a.f
 	if a.mayBeTheOneInUse() {
 		advice, flag := repair.ConnectURLFlag(f.Dst)
-		command := repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(f), repair.SelectionFlags(f.Model.Snap.Scope), flag)
+		command := repair.DiagnoseAgainCommand(f, flag)
 		return repair.KafkaFix(advice, 0, repair.ManualStep{Text: "diagnose with the connectors' settings", Command: command})
 	}
 	if isNewerThanSyncsTopic(f, a.topic) {
