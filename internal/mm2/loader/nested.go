@@ -206,7 +206,7 @@ var shellCommand = lazy.MustCompile(`(?m)^\s*(?:#!|(?:exec|cat|echo|printf|expor
 // unwrapScript returns the connectors that a shell script sends with curl, or its here-documents. It returns
 // b itself if b is not a script.
 func unwrapScript(b []byte) []byte {
-	if bodies, ok := extractCurlBodies(b); ok {
+	if bodies, ok := extractConnectors(b); ok {
 		return bodies
 	}
 	if !isShellScript(b) || confdoc.DetectFormat(b) != confdoc.FormatProperties {

@@ -1,0 +1,124 @@
+package loader
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+var (
+	// scriptStart tells commands from a manifest or a page that only contains one.
+	scriptStart = lazy.MustCompile(`^(?:#!|(?:\s*(?:#|\w+=|(?:set|echo|export|cd|sleep) ).*\n)*\s*(?:\$ )?curl\s)`)
+	commentLine = lazy.MustCompile(`(?m)^[ \t]*#.*`)
+	// splicedVariable interrupts a string in single quotes, as in '{"topics": "'"$TOPICS"'"}'. The second group is the
+	// rest of the JSON string, if no other variable follows in it.
+	splicedVariable = lazy.MustCompile(`('"?(?:\$\w+|\$\{[^{}'\n]*\}|\$\([^()'\n]*\))"?')([^"'\n]*")?`)
+	curlBody        = lazy.MustCompile(`\s(?:-d|--data|--data-raw|--data-binary|--json)[\s\\=]*'(\s*\{[^']*\}\s*)'`)
+	// expansion matches what the shell replaces in a here-document: an escaped character, a variable or a command.
+	expansion      = lazy.MustCompile("\\\\[$`\\\\]|\\$\\w+|\\$\\{[^{}]*\\}|\\$\\([^()]*\\)|`[^`]*`")
+	nonWord        = lazy.MustCompile(`\W`)
+	connectorClass = lazy.MustCompile(`connector\.class\W+[\w.]*Mirror(?:Source|Checkpoint|Heartbeat)`)
+)
+
+// CountScriptConnectors returns how many MirrorMaker 2 connectors Load finds as JSON in a shell script, and how many the script
+// names outside its comments.
+func CountScriptConnectors(script []byte) (read, named int) {
+	named = len(connectorClass.FindAllIndex(blankComments(script), -1))
+	if _, ok := extractConnectors(script); ok {
+		read = len(connectorsAmong(Load([]File{{Name: "script", Bytes: script}}, mm2.Version{}).Items))
+	}
+	return read, named
+}
+
+// extractConnectors blanks all of a script but the connectors' JSON that it gives to curl in single quotes, or has in
+// here-documents. Lines stay as they are, and so do columns, except behind an expansion in a here-document.
+func extractConnectors(script []byte) (bodies []byte, ok bool) {
+	if !mentionsMirrorConnector(script) || !scriptStart.Match(script) {
+		return nil, false
+	}
+	script = blankComments(script)
+	quoted := splicedVariable.ReplaceAllFunc(script, maskSplicedVariable)
+	bodies = blank(quoted)
+	for _, at := range curlBody.FindAllStringSubmatchIndex(string(quoted), -1) {
+		if body := quoted[at[2]:at[3]]; mentionsMirrorConnector(body) {
+			copy(bodies[at[2]:], body)
+			ok = true
+		}
+	}
+	lines := bytes.Split(bodies, []byte("\n"))
+	for first, body := range connectorHeredocs(script) {
+		copy(lines[first:], body)
+		ok = true
+	}
+	return bytes.Join(lines, []byte("\n")), ok
+}
+
+// connectorHeredocs returns the lines of each here-document with a connector's JSON, by the index of the first.
+func connectorHeredocs(script []byte) map[int][][]byte {
+	found := map[int][][]byte{}
+	first, end, isLiteral := 0, "", false
+	lines := bytes.Split(script, []byte("\n"))
+	for i, line := range lines {
+		if end == "" {
+			if m := heredocStart.FindStringSubmatch(string(line)); m != nil {
+				first, end, isLiteral = i+1, m[1], strings.ContainsAny(m[0], `"'`)
+			}
+			continue
+		}
+		if string(bytes.TrimSpace(line)) != end {
+			continue
+		}
+		end = ""
+		body := bytes.Join(lines[first:i], []byte("\n"))
+		if !mentionsMirrorConnector(body) || !bytes.HasPrefix(bytes.TrimSpace(body), []byte("{")) {
+			continue
+		}
+		for _, text := range lines[first:i] {
+			if !isLiteral {
+				text = expansion.ReplaceAllFunc(text, expand)
+			}
+			found[first] = append(found[first], text)
+		}
+	}
+	return found
+}
+
+// maskSplicedVariable keeps the length of a match of splicedVariable, with spaces behind the JSON string where it can.
+func maskSplicedVariable(text []byte) []byte {
+	parts := splicedVariable.FindSubmatch(text)
+	masked, rest := placeholderFor(parts[1]), parts[2]
+	spare := max(len(parts[1])-len(masked), 0)
+	if len(rest) == 0 {
+		return slices.Insert(masked, len("${"), bytes.Repeat([]byte("_"), spare)...)
+	}
+	return slices.Concat(masked, rest, bytes.Repeat([]byte(" "), spare))
+}
+
+func expand(text []byte) []byte {
+	if text[0] == '\\' {
+		return text[1:]
+	}
+	return placeholderFor(text)
+}
+
+// placeholderFor turns a shell expansion into a placeholder that FindPlaceholder knows. $A and "${A}" get the same, and $B
+// another, so that connectors are grouped into flows by the variables in their aliases.
+func placeholderFor(text []byte) []byte {
+	return []byte("${" + nonWord.ReplaceAllString(string(text), "") + "}")
+}
+
+func blankComments(script []byte) []byte { return commentLine.ReplaceAllFunc(script, blank) }
+
+// blank replaces every byte but line breaks with a space.
+func blank(text []byte) []byte {
+	out := bytes.Repeat([]byte(" "), len(text))
+	for i, c := range text {
+		if c == '\n' {
+			out[i] = c
+		}
+	}
+	return out
+}
