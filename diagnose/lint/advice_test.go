@@ -48,7 +48,7 @@ func TestOneMistakeGivesOneFix(t *testing.T) {
 		oneWay + sync + "topic.blacklist = x":                 "6 misspelt-key: Use topics.exclude instead of topic.blacklist.",
 		oneWay + sync + `topics = "t\\d"`:                     `6 quoted-value: Set topics = t\\d`,
 		"\ufeff" + oneWay + sync:                              "1 clusters-missing: Save the file without the byte order mark.",
-		source + "b->a.enabled = false":                       "7 wrong-prefix: Remove the line; it has no effect.",
+		source + "a->target.enabled = false":                  "7 wrong-prefix: Remove the line; it has no effect.",
 		source + "backup.sync.group.offsets.enabled = true":   "7 wrong-prefix: " + move,
 		source + "sync.group.offsets.enabled = true":          "7 key-on-wrong-connector: " + move,
 		source + "offset-syncs.topic.replication.factor = 1":  "", // that topic is on the source

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
@@ -44,9 +43,9 @@ func (c connectorConfig) check() (found problems) {
 		mode:      c.setup.mode,
 		mirror:    c.mirror,
 		siblings:  func(key string) bool { return c.node.Field(key) != nil },
-		hasCustomClasses: slices.ContainsFunc(c.node.EffectiveFields(), func(f confdoc.Field) bool {
-			return f.Key != "connector.class" && isCustomClass(f.Key, f.Value.ScalarText())
-		}),
+	}
+	for _, f := range c.node.EffectiveFields() {
+		context.plugins = max(context.plugins, pluginScopeOf(f.Key, f.Value.ScalarText()))
 	}
 	for _, f := range c.node.Fields {
 		at := c.setup.fieldLocation(&f, c.path+f.Key)
@@ -73,7 +72,7 @@ func (c connectorConfig) checkOverriddenField(f confdoc.Field) problems {
 		s.files.invalid[at] = f.Value.ScalarText() != last.Value.ScalarText() // the value depends on a template condition
 		return nil
 	}
-	return problems{repeatedSetting{s, at, f}}
+	return problems{repeatedSetting{s, at, f, f.Value.IsScalar() && last.Value.IsScalar() && f.Value.ScalarText() == last.Value.ScalarText()}}
 }
 
 func (c connectorConfig) checkField(f confdoc.Field, at location, context keyContext) (found problems) {
@@ -83,6 +82,9 @@ func (c connectorConfig) checkField(f confdoc.Field, at location, context keyCon
 	isUnknown := verdict.slug() == slugs.UnknownKey || verdict.slug() == slugs.MisspeltKey // a short alias passes for a typo
 	if meant := c.keyMeantByAlias(f.Key); meant != "" && isUnknown {
 		verdict = untypedKey(f.Key).withReplacement(aliasOnConnector, meant)
+		if other := c.node.Field(meant); other != nil && conf.KubernetesScalarValue(other.Value) == value {
+			verdict.severity = finding.Info
+		}
 	}
 	if c.mirror != nil {
 		verdict = classifyOperatorKey(f.Key, verdict, c.component)
@@ -102,7 +104,7 @@ func (c connectorConfig) checkField(f confdoc.Field, at location, context keyCon
 }
 
 // keyMeantByAlias returns what a connector reads instead of a key with a cluster alias as its prefix, such as
-// source.cluster.security.protocol for a.security.protocol. It returns "" for other keys, and if that one is set too.
+// source.cluster.security.protocol for a.security.protocol. It returns "" for other keys.
 func (c connectorConfig) keyMeantByAlias(key string) string {
 	source, target := c.node.AtPath(mm2.KeySourceAlias).ScalarText(), c.node.AtPath(mm2.KeyTargetAlias).ScalarText()
 	if c.mirror != nil {
@@ -131,9 +133,6 @@ func (c connectorConfig) keyMeantByAlias(key string) string {
 	default:
 		meant = side + rest
 	}
-	if c.node.Field(meant) != nil {
-		return ""
-	}
 	return meant
 }
 
@@ -156,17 +155,23 @@ func (p nestedSetting) describe() draft {
 }
 
 type repeatedSetting struct {
-	setup *setup
-	at    location // of the last occurrence, whose value is used
-	first confdoc.Field
+	setup        *setup
+	at           location // of the last occurrence, whose value is used
+	first        confdoc.Field
+	hasSameValue bool
 }
 
 func (p repeatedSetting) describe() draft {
-	return draft{
+	d := draft{
 		slug:     slugs.DuplicateKey,
 		severity: finding.Warning,
 		at:       p.at,
 		cause:    fmt.Sprintf("%s is already set on line %d; the last value is used.", p.first.Key, p.first.Line),
 		fixes:    p.setup.textOnlyFix("Remove the line that you do not want."),
 	}
+	if p.hasSameValue {
+		d.severity = finding.Info
+		d.cause = fmt.Sprintf("%s is already set to the same value on line %d.", p.first.Key, p.first.Line)
+	}
+	return d
 }

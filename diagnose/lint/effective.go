@@ -93,6 +93,9 @@ func (f *flow) effectiveSettings(component conf.Component) []EffectiveSetting {
 	given := f.ExplicitSettings(component)
 	var out []EffectiveSetting
 	for _, e := range given {
+		if client, name, ok := cutConnectorClient(e.Key); ok && client == consumerClient && name == keyAutoCommit && component != conf.Worker {
+			e = conf.EffectiveSetting{Key: e.Key, Value: "false", Rule: conf.RuleDefault} // see autoCommitKeys
+		}
 		out = append(out, redactedSetting(e))
 	}
 	for _, k := range conf.MM2Keys() {

@@ -66,7 +66,7 @@ func TestAdviceUsesWhatTheFileSays(t *testing.T) {
 		{flowFromAToB + "topics = eu/orders", slugs.FilterTooNarrow, "Write the pattern without /."},
 		{flowFromAToB + "topics = /orders.*/", slugs.FilterTooNarrow, "Set topics = orders.*"},
 		{flowFromAToB, slugs.GroupOffsetSyncDisabled, finding.RecordsOnlyAdvice("a->b")},
-		{mirrorOfAToB + misspeltSync + syncingCheckpoints, slugs.MisspeltKey, "warning: Remove the line; the MirrorCheckpointConnector already has"},
+		{mirrorOfAToB + misspeltSync + syncingCheckpoints, slugs.MisspeltKey, "info: Remove the line; the MirrorCheckpointConnector already has"},
 		{mirrorOfAToB + misspeltSync + "      checkpointConnector: {}", slugs.MisspeltKey, "error: Move it to the MirrorCheckpointConnector, as"},
 		{twoWay + "sync.group.offsets.enabled = true", slugs.TwoWayGroupSync, "run on a, set b->a.sync.group.offsets.enabled = false."},
 		{flowFromAToB + "groups.blacklist =\ngroups.exclude = x", slugs.RemovedKey, "Remove the line; it has no effect."},

@@ -3,20 +3,21 @@ package lint
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // The severity of a finding follows from its harm:
 //
-//   - error: the configuration is rejected or misread, or its records or offsets are known not to arrive.
-//   - warning: it can lose records, stop replication or offset translation, or leave data with one replica; or a line
-//     is ignored, and the flow runs with another value than the line asks for.
-//   - info: it does no harm on a working flow, or is a stated decision, such as a transform.
+//   - error: something that the file asks for, or that the flow's purpose needs, will not happen.
+//   - warning: a risk with an action. That includes an ignored line that asks for another value than the flow runs with.
+//   - info: an ignored line that would change nothing, a plug-in's key, or a stated decision, such as a transform.
 //
 // Each rule gives the severity of its usual case. This file corrects it where the harm depends on the rest of the flow.
 
@@ -68,17 +69,85 @@ func (p ineffectiveKey) meantSetting() string {
 // there is any.
 func (p ineffectiveKey) rank() (severity finding.Severity, lack string) {
 	key, flows := p.meantSetting(), p.setup.files.runningFlowsAt(p.at)
-	lacksValue := func(f *flow) bool { return !f.runsWith(key, p.value) }
-	isMisplaced := p.slug() == slugs.NoEffectKey || p.slug() == slugs.WrongPrefix && p.fault != misspeltKeyUnderAlias
-	switch {
-	case len(flows) == 0 || slices.ContainsFunc(flows, lacksValue):
+	isOfIdleFlow := p.setup.isOfDisabledFlow(p.at.key) && !strings.Contains(p.at.key, "heartbeat") // a disabled flow can still emit heartbeats
+	if isOfIdleFlow || len(flows) > 0 && !slices.ContainsFunc(flows, p.wouldChange) {
+		return finding.Info, ""
+	}
+	if lacksValue := func(f *flow) bool { return !f.runsWith(key, p.value) }; len(flows) == 0 || slices.ContainsFunc(flows, lacksValue) {
 		if lack = harmWithout(key, p.value); lack != "" {
 			return max(p.severity, finding.Warning), lack
 		}
-	case isMisplaced:
-		return finding.Info, ""
 	}
 	return p.severity, ""
+}
+
+// wouldChange reports whether an ignored line may make a difference to the flow if it took effect.
+func (p ineffectiveKey) wouldChange(f *flow) bool {
+	key := p.meantSetting()
+	k, _ := conf.LookupMM2Key(key)
+	if k.ReadBy == conf.CheckpointConnector && p.severity < finding.Error && f.isDeclaredForRecords() {
+		return false
+	}
+	switch p.fault {
+	case renamedKey, keyTooNew:
+		byDefault, hasDefault := k.Default(mm2.Version{})
+		return !hasDefault || !isSameValue(key, byDefault, p.value)
+	case oldNameBesideNew:
+		return p.value != "" && !f.runsWith(key, p.value)
+	case brokerTopicDefault:
+		return key != "default.replication.factor" || !f.runsWith("replication.factor", p.value)
+	case connectionKeyWithoutSide, sideWithoutCluster, addressUnderSide, clusterKeyUnderSide:
+		return !f.connectsWith(p.at.key, p.value)
+	case clientKeyUnderSide:
+		return !f.connectsWith(p.prefix+key, p.value) && !f.runsWith(key, p.value)
+	case keyOnWrongConnector:
+		// Without the right connector, a setting of checkpoints asks for what will not happen. Other defaults ask for nothing.
+		byDefault, hasDefault := k.Default(f.setup.version)
+		return f.HasComponent(ownerOf(k)) || strings.Contains(key, "checkpoints") || !hasDefault || !isSameValue(key, byDefault, p.value)
+	case flowPrefixOnConnector:
+		isOfOtherFlow := !strings.Contains(p.at.key, f.Name()+".")
+		if key == "enabled" && isOfOtherFlow && strings.EqualFold(p.value, "false") {
+			return false
+		}
+	case misspeltClientKey:
+		return !f.runsWith(key, p.value)
+	}
+	isMisplaced := p.slug() == slugs.NoEffectKey || p.slug() == slugs.WrongPrefix && p.fault != misspeltKeyUnderAlias
+	return !isMisplaced || !f.runsWith(key, p.value)
+}
+
+// connectsWith reports whether a misplaced address or security setting is in effect anyway. A key that names neither the source
+// nor the target may be meant for both, so both need a value of their own.
+func (f *flow) connectsWith(written, value string) bool {
+	sides, name := []string{"source.", "target."}, strings.TrimPrefix(written, f.Name()+".")
+	if side, rest, _ := strings.Cut(name, "."); slices.Contains(sides, side+".") {
+		sides, name = []string{side + "."}, strings.TrimPrefix(rest, "cluster.")
+	}
+	if _, name, _ = cutClient(name); !conf.IsClusterConnectionKey(name, mm2.Version{}) {
+		return false
+	}
+	for _, component := range mainConnectors {
+		var values []string
+		for _, side := range sides {
+			effective := strings.TrimSpace(connection{flow: f, component: component, side: side}.setting(name).Value)
+			if effective == "" && name == "security.protocol" && value == "PLAINTEXT" {
+				effective = value // the default
+			}
+			values = append(values, effective)
+		}
+		if f.HasComponent(component) && (slices.Contains(values, "") || !slices.Contains(values, value)) {
+			return false
+		}
+	}
+	return true
+}
+
+// isSameValue compares two values of a setting. The order of a filter's patterns has no meaning.
+func isSameValue(key, a, b string) bool {
+	if slices.Contains(patternKeys, key) {
+		return sorted.EqualInAnyOrder(mm2.SplitList(a), mm2.SplitList(b))
+	}
+	return normalizeValue(key, a) == normalizeValue(key, b)
 }
 
 // harmWithout says what happens to records if a setting that protects them is ignored. It is empty for other settings.
@@ -94,11 +163,32 @@ func harmWithout(key, value string) string {
 	return ""
 }
 
-// clientDefaults has the defaults that MirrorMaker 2 and Connect give to the clients that replicate records.
+const (
+	byteArraySerializer   = "org.apache.kafka.common.serialization.ByteArraySerializer"
+	byteArrayDeserializer = "org.apache.kafka.common.serialization.ByteArrayDeserializer"
+)
+
+// clientDefaults has the defaults that MirrorMaker 2 and Connect give to the clients that replicate records. It omits those
+// that differ between releases, such as linger.ms (KIP-1030).
 var clientDefaults = map[string]string{
-	mm2.KeyOffsetReset: "earliest",
-	mm2.KeyIsolation:   "read_uncommitted",
+	mm2.KeyOffsetReset:          "earliest",
+	mm2.KeyIsolation:            "read_uncommitted",
+	"max.poll.records":          "500",
+	"fetch.min.bytes":           "1",
+	"fetch.max.bytes":           "52428800",
+	"fetch.max.wait.ms":         "500",
+	"max.partition.fetch.bytes": "1048576",
+	"key.deserializer":          byteArrayDeserializer,
+	"value.deserializer":        byteArrayDeserializer,
+
 	"acks":             "all",
+	"batch.size":       "16384",
+	"buffer.memory":    "33554432",
+	"compression.type": "none",
+	"max.request.size": strconv.Itoa(defaultMaxRequestSize),
+	"retries":          "2147483647",
+	"key.serializer":   byteArraySerializer,
+	"value.serializer": byteArraySerializer,
 }
 
 // runsWith reports whether everything in the flow that reads a setting is known to have this value.
@@ -122,7 +212,7 @@ func (f *flow) runsWith(key, value string) bool {
 		}
 	}
 	differs := func(s setting) bool {
-		return !s.isValid || s.mayBeSetLater() || normalizeValue(key, s.Value) != normalizeValue(key, value)
+		return !s.isValid || s.mayBeSetLater() || !isSameValue(key, s.Value, value)
 	}
 	return value != "" && len(effective) > 0 && !slices.ContainsFunc(effective, differs)
 }

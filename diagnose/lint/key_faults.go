@@ -13,10 +13,15 @@ const (
 	misspeltOldName
 	unknownKey
 	keyOfCustomClass
+	foreignKey
+	internalConverterKey
+	configPartitionsKey
 	brokerKey
+	brokerTopicDefault
 	sinkTopicsRegex
 	sinkDeadLetterQueue
 	groupMembershipKey
+	autoCommitKey
 
 	// Keys of another release.
 	removedKey

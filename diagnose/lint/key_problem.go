@@ -23,12 +23,14 @@ type ineffectiveKey struct {
 func (v keyVerdict) slug() finding.Slug { return keyWordings[v.fault].slug }
 
 func (p ineffectiveKey) describe() draft {
-	if p.isMissingOnOwner() {
+	if name := p.meantSetting(); slices.Contains(autoCommitKeys, name) {
+		p.keyVerdict = untypedKey(name).withFault(autoCommitKey)
+	} else if p.isMissingOnOwner() {
 		p.severity, p.belongsTo = finding.Warning, ownerOf(p.definition)
 	} else if p.isRepeatedOnOwner() {
 		p.severity, p.belongsTo = finding.Info, 0
 	} else if p.isMisspeltButInEffect() {
-		p.fault, p.severity, p.belongsTo = misspeltKeyInEffect, finding.Warning, 0
+		p.fault, p.severity, p.belongsTo = misspeltKeyInEffect, finding.Info, 0
 	}
 	wording := keyWordings[p.fault]
 	severity, lack := p.rank()
@@ -113,7 +115,7 @@ func (p ineffectiveKey) fixes() []remedy {
 		advice = "Remove the line; it has no effect."
 	}
 	fix := s.fixBy(removal(p.at), "%s", advice)
-	isHint := strings.HasSuffix(p.at.key, "replication.factor") || isCustomClass(p.at.key, p.value)
+	isHint := strings.HasSuffix(p.at.key, "replication.factor") || pluginScopeOf(p.at.key, p.value) != noPlugin
 	fix[0].isInert = p.slug() == slugs.UnknownKey && !isHint
 	return fix
 }
@@ -158,7 +160,7 @@ func (p ineffectiveKey) isMisspeltButInEffect() bool {
 		return false
 	}
 	flows := p.setup.files.runningFlowsAt(p.at)
-	lacksValue := func(f *flow) bool { return !f.runsWith(p.similar, p.value) }
+	lacksValue := func(f *flow) bool { return !f.runsWith(p.similar, cmp.Or(p.newValue, p.value)) }
 	return len(flows) > 0 && !slices.ContainsFunc(flows, lacksValue)
 }
 
@@ -166,7 +168,7 @@ func (p ineffectiveKey) isMisspeltButInEffect() bool {
 func (p ineffectiveKey) isIdle() bool {
 	switch p.fault {
 	case unknownKey, brokerKey, unknownClientKey, keyOfOtherClient, groupMembershipKey, groupKeyWithoutAlias, groupOnConnector,
-		clustersOnConnector, sinkDeadLetterQueue, clientIDWithoutPrefix, misspeltKeyInEffect:
+		clustersOnConnector, sinkDeadLetterQueue, clientIDWithoutPrefix, brokerTopicDefault, internalConverterKey, configPartitionsKey, autoCommitKey:
 		return p.belongsTo == 0
 	case flowPrefixOnConnector: // any other name may be a misspelt setting
 		return p.similar == "enabled"

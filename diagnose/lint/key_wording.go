@@ -23,7 +23,7 @@ var keyWordings = map[keyFault]keyWording{
 	},
 	misspeltKeyInEffect: {
 		slug:     slugs.MisspeltKey,
-		severity: finding.Warning,
+		severity: finding.Info,
 		cause:    `Unknown setting "{key}"; did you mean "{similar}"? The line is ignored, but {similar} already has this value.`,
 	},
 	misspeltKeyOfOtherConnector: {
@@ -46,7 +46,30 @@ var keyWordings = map[keyFault]keyWording{
 		severity: finding.Info,
 		cause:    "Kafka has no setting {key}; only the custom class configured here can read it.",
 	},
+	foreignKey: {
+		slug:     slugs.UnknownKey,
+		severity: finding.Info,
+		cause:    "Kafka has no setting {key}. Its name suggests that a plug-in or a vendor's build reads it.",
+	},
+	internalConverterKey: {
+		slug:     slugs.UnknownKey,
+		severity: finding.Info,
+		cause:    "{key} is obsolete: Connect removed the settings of its internal converters in 3.0 (KIP-738).",
+		advice:   "Remove the line; it has no effect.",
+	},
+	configPartitionsKey: {
+		slug:     slugs.UnknownKey,
+		severity: finding.Info,
+		cause:    "Connect has no setting {key}; its config topic always has one partition.",
+		advice:   "Remove the line; it has no effect.",
+	},
 	brokerKey: {
+		slug:     slugs.UnknownKey,
+		severity: finding.Info,
+		cause:    "{key} is a broker setting; MirrorMaker 2 does not read it.",
+		advice:   "Remove the line; it has no effect.",
+	},
+	brokerTopicDefault: {
 		slug:     slugs.UnknownKey,
 		severity: finding.Warning,
 		cause:    "{key} is a broker setting; MirrorMaker 2 does not read it.",
@@ -66,6 +89,12 @@ var keyWordings = map[keyFault]keyWording{
 		severity: finding.Info,
 		cause: "MirrorMaker 2 assigns partitions to its consumers directly: they do not join a group or " +
 			"subscribe, so {key} has no effect.",
+	},
+	autoCommitKey: {
+		slug:     slugs.NoEffectKey,
+		severity: finding.Info,
+		cause: "MirrorMaker 2 always sets enable.auto.commit to false for its consumers, so {key} has no effect with any prefix. " +
+			"It stores its progress in Connect's offsets topic.",
 	},
 	removedKey: {
 		slug:     slugs.RemovedKey,

@@ -97,8 +97,7 @@ type keyContext struct {
 	flow      string // "a->b" in dedicated mode
 	prefix    string // the key's prefix as written, for suggestions
 	value     string
-	// hasCustomClasses is true if custom classes are configured, which may read keys that Kafka does not know.
-	hasCustomClasses bool
+	plugins   pluginScope
 	// siblings reports whether the same configuration sets a key. It may be nil.
 	siblings func(key string) bool
 	// likelyFlows returns the flows whose prefixes a fix may name. It is nil outside mm2.properties.
@@ -158,6 +157,9 @@ func (at keyContext) asWorkerKey(key string) string {
 // classifyUnknownKey looks for what was meant by a key that nothing reads. names lists the keys that are valid here.
 func classifyUnknownKey(key string, at keyContext, names func() []string) keyVerdict {
 	v := untypedKey(key)
+	if fault := harmlessUnknownFault(key, at.value); fault != noKeyFault {
+		return v.withFault(fault)
+	}
 	if similar := suggestName(key, names()); similar != "" {
 		return classifyMisspeltKey(key, similar, at, names())
 	}
@@ -175,7 +177,7 @@ func classifyUnknownKey(key string, at keyContext, names func() []string) keyVer
 	if current := conf.CurrentKeyName(suggestName(key, oldNames())); current != "" {
 		return v.with(misspeltOldName, keyFacts{similar: current, replacement: current, scope: at.prefix})
 	}
-	if at.hasCustomClasses {
+	if at.plugins.mayRead(key) {
 		return v.withFault(keyOfCustomClass)
 	}
 	return v.withFault(unknownKey)

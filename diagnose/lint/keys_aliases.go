@@ -120,12 +120,16 @@ type unknownFlow struct {
 	likelyFlow, key string
 	isUnknownKey    bool
 	isTaken         bool // likelyFlow has its own line for key, which a renamed line would replace
+	// disablesIdleFlow is true if the line only switches a flow off, and flows are off by default.
+	disablesIdleFlow bool
 }
 
 func newUnknownFlow(s *setup, e confdoc.PropertyEntry, aliases []string) unknownFlow {
 	source, rest, _ := strings.Cut(e.Key, "->")
 	target, key, hasKey := strings.Cut(rest, ".")
 	p := unknownFlow{setup: s, at: s.entryLocation(e), source: source, target: target, listed: aliases, key: key}
+	_, hasSharedSwitch := s.props.Lookup("enabled")
+	p.disablesIdleFlow = key == "enabled" && strings.EqualFold(strings.TrimSpace(e.Value), "false") && !hasSharedSwitch
 	if !slices.Contains(aliases, source) {
 		p.unlisted = append(p.unlisted, source)
 	}
@@ -149,7 +153,9 @@ func (p unknownFlow) describe() draft {
 		consequence: "The setting has no effect.",
 		fixes:       p.setup.textOnlyFix("Name two different clusters in the prefix, or remove the line."),
 	}
-	if strings.HasSuffix(p.at.key, ".enabled") {
+	if p.disablesIdleFlow {
+		d.severity = finding.Info
+	} else if strings.HasSuffix(p.at.key, ".enabled") {
 		d.severity = finding.Error
 	}
 	if len(p.unlisted) > 0 {

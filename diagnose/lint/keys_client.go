@@ -75,12 +75,17 @@ func clientOf(k conf.KafkaKey) clientKind {
 	return adminClient
 }
 
-// isGroupMembershipKey reports whether a setting matters only to consumers that join a group or subscribe by pattern.
+// autoCommitKeys have no effect, because MirrorConnectorConfig sets enable.auto.commit to false last (KIP-382, 2.4.0).
+var autoCommitKeys = []string{keyAutoCommit, "auto.commit.interval.ms"}
+
+const keyAutoCommit = "enable.auto.commit"
+
+// isGroupMembershipKey reports whether a setting matters only to consumers that join a group, commit for it, or subscribe by pattern.
 // MirrorMaker 2 assigns partitions to its consumers directly.
 func isGroupMembershipKey(key string) bool {
-	return slices.Contains([]string{
+	return slices.Contains(autoCommitKeys, key) || slices.Contains([]string{
 		"group.id", "group.instance.id", "group.protocol", "group.remote.assignor", "partition.assignment.strategy",
-		"session.timeout.ms", "heartbeat.interval.ms", "exclude.internal.topics",
+		"session.timeout.ms", "heartbeat.interval.ms", "max.poll.interval.ms", "exclude.internal.topics",
 	}, key)
 }
 
@@ -179,6 +184,8 @@ func classifyClientKey(key string, client clientKind, prefix string, at keyConte
 		return typedKey(key, k.Type)
 	case isKnown:
 		return typedKey(key, k.Type).with(keyOfOtherClient, facts)
+	case isForeignKey(key):
+		return untypedKey(key).withFault(foreignKey)
 	}
 
 	facts.similar = suggestName(key, clientNames())
@@ -188,7 +195,7 @@ func classifyClientKey(key string, client clientKind, prefix string, at keyConte
 	case facts.similar != "":
 		facts.replacement = at.prefix + prefix + facts.similar
 		return untypedKey(key).with(misspeltClientKey, facts)
-	case at.hasCustomClasses:
+	case at.plugins.mayRead(key):
 		return untypedKey(key).with(clientKeyOfCustomClass, facts)
 	}
 	return untypedKey(key).with(unknownClientKey, facts)

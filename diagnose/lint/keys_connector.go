@@ -57,6 +57,8 @@ func classifyConnectorKey(key string, at keyContext) keyVerdict {
 	case isKnown:
 		client := clientOf(k)
 		return typedKey(key, k.Type).with(clientKeyOnConnector, keyFacts{client: client, replacement: at.prefix + client.prefix + key})
+	case isBrokerKey(key):
+		return classifyBrokerKey(key)
 	}
 	return classifyUnknownKey(key, at, connectorNames)
 }

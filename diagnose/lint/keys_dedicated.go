@@ -35,7 +35,7 @@ func classifyEntry(s *setup, e confdoc.PropertyEntry) (keyVerdict, problem) {
 		at.prefix = alias + "."
 		return classifyWorkerKey(strings.TrimPrefix(e.Key, at.prefix), at), nil
 	}
-	if alias, rest, ok := cutLikelyAlias(e.Key); ok {
+	if alias, rest, ok := cutLikelyAlias(e.Key); ok && !s.isOfPlugin(e.Key, alias) {
 		if s.Deployment == nil { // "clusters" is missing or invalid, so the alias cannot be checked
 			return classifyWorkerKey(rest, at), nil
 		}
@@ -83,13 +83,13 @@ func longestAliasPrefix(key string, aliases []string) (longest string) {
 // "".
 func (s *setup) contextFor(e confdoc.PropertyEntry, flow string) keyContext {
 	at := keyContext{
-		component:        anyConnector,
-		version:          s.version,
-		mode:             s.mode,
-		flow:             flow,
-		value:            e.Value,
-		hasCustomClasses: s.hasCustomClasses,
-		likelyFlows:      s.likelyFlows,
+		component:   anyConnector,
+		version:     s.version,
+		mode:        s.mode,
+		flow:        flow,
+		value:       e.Value,
+		plugins:     s.plugins,
+		likelyFlows: s.likelyFlows,
 	}
 	if flow != "" && strings.HasPrefix(e.Key, flow+".") {
 		at.prefix = flow + "."
@@ -202,7 +202,7 @@ func classifyDroppedKey(key string, at keyContext) keyVerdict {
 	case isKnown && k.ReadBy&anyClient != 0:
 		return typedKey(key, k.Type).withReplacement(clientKeyWithoutPrefix, at.asClientKey(key, clientOf(k), key))
 	case isBrokerKey(key):
-		return v.withFault(brokerKey)
+		return classifyBrokerKey(key)
 	}
 	return classifyUnknownKey(key, at, unprefixedNames)
 }

@@ -31,17 +31,6 @@ func isOfProducerOrConsumer(k conf.KafkaKey) bool {
 	return k.ReadBy&(conf.ForProducer|conf.ForConsumer) != 0
 }
 
-// isBrokerKey reports whether key is a broker setting that users commonly copy from server.properties.
-func isBrokerKey(key string) bool {
-	return hasAnyPrefix(key, "transaction.state.log.", "offsets.topic.", "log.cleaner.", "zookeeper.") ||
-		slices.Contains([]string{
-			"default.replication.factor", "auto.create.topics.enable", "num.partitions", "min.insync.replicas",
-			"ssl.client.auth", "log.retention.hours", "log.retention.ms", "log.dirs", "inter.broker.protocol.version",
-			"unclean.leader.election.enable", "delete.topic.enable", "authorizer.class.name", "super.users",
-			"advertised.listeners",
-		}, key)
-}
-
 // classifyWorkerKey classifies a key that has a cluster alias as its prefix, or is in a Strimzi cluster's config. Such
 // keys configure the worker that writes to that cluster. Client settings are also passed to the connectors.
 func classifyWorkerKey(key string, at keyContext) keyVerdict {
@@ -73,7 +62,9 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 	case isKnown && k.ReadBy == conf.ForConnector:
 		return untypedKey(key).withReplacement(connectorKeyUnderAlias, at.asConnectorKey(key))
 	case isBrokerKey(key):
-		return untypedKey(key).withFault(brokerKey)
+		return classifyBrokerKey(key)
+	case harmlessUnknownFault(key, at.value) != noKeyFault:
+		return untypedKey(key).withFault(harmlessUnknownFault(key, at.value))
 	}
 	if similar := suggestName(key, mm2Names()); similar != "" {
 		return untypedKey(key).with(misspeltKeyUnderAlias, keyFacts{similar: similar, replacement: at.asConnectorKey(similar)})

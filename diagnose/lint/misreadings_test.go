@@ -54,7 +54,7 @@ func TestAdviceFitsTheRestOfTheFile(t *testing.T) {
 		{name: "two brokers", file: twoBrokers + "replication.factor = 1", slug: factor, want: "4:warning 4:warning",
 			text: "checkpoints.topic.replication.factor = 2"},
 		{name: "neither flow syncs", file: oneFlow + "b->a.enabled = true", slug: "group-offset-sync-disabled", want: "4:error"},
-		{name: "consumer of the target", file: connectorJSON("MirrorSourceConnector", `"target.cluster.fetch.min.bytes": "1"`),
+		{name: "consumer of the target", file: connectorJSON("MirrorSourceConnector", `"target.cluster.fetch.min.bytes": "9"`),
 			slug: "wrong-prefix", want: "1:warning", text: "Use source.consumer.fetch.min.bytes"},
 		{name: "old and new name", file: connectorJSON("MirrorSourceConnector", `"topics.blacklist": "x", "topics.exclude": "y"`),
 			slug: "removed-key", want: "1:warning", text: "still need from this line to topics.exclude"},

@@ -33,7 +33,7 @@ func TestAdviceFollowsWhatWasMeant(t *testing.T) {
 		{sourceConnectorWith(`"b.sasl.mechanism": "PLAIN"`), slugs.WrongPrefix, []string{"Use target.cluster.sasl.mechanism instead"}},
 		{sourceConnectorWith(`"a.consumer.fetch.min.bytes": "5"`), slugs.WrongPrefix, []string{"Use source.consumer.fetch.min.bytes instead"}},
 		{sourceConnectorWith(`"b.producer.linger.ms": "5"`), slugs.WrongPrefix, []string{"Use producer.override.linger.ms instead"}},
-		{sourceConnectorWith(`"a.bootstrap.servers": "a:9092"`), slugs.WrongPrefix, nil},
+		{sourceConnectorWith(`"a.bootstrap.servers": "a:9092"`), slugs.WrongPrefix, []string{"info: Remove the line."}},
 		{flowFromAToB + "topic.whitelist = x", slugs.MisspeltKey, []string{"Use topics instead"}},
 		{flowFromAToB + "whitelist = x", slugs.MisspeltKey, []string{"Use topics instead"}},
 		{flowFromAToB + "a->b.group.whitelist = x", slugs.MisspeltKey, []string{"Use a->b.groups instead"}},

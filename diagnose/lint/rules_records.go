@@ -56,10 +56,16 @@ func findTransforms(f *flow) (found problems) {
 	if !transforms.isValid {
 		return nil
 	}
+	mayBeRenamed := false // by an earlier transform
 	for _, alias := range mm2.SplitList(aliases) {
 		p := changingTransform{alias: alias}
 		p.class, p.typ = f.stringSetting(conf.SourceConnector, "transforms."+alias+".type")
 		p.effect = conf.EffectOfTransform(p.class)
+		if idle, isIdle := findIdleRouter(p.typ, alias); isIdle && !mayBeRenamed {
+			found = append(found, idle)
+			continue
+		}
+		mayBeRenamed = mayBeRenamed || p.effect == conf.RenamesTopic || p.effect == conf.UnknownEffect
 		if !p.typ.isValid || p.class == "" || p.effect == conf.KeepsRecords {
 			continue
 		}

@@ -84,7 +84,7 @@ func findSuspectReplicationFactors(f *flow) (found problems) {
 			found = append(found, lowFactor{r, r.isSingleReplicaMinor(found)})
 		case r.exceedsBrokers():
 			found = append(found, highFactor{r})
-		case r.role == translationTopic && r.replicas > 1 && isOnTarget && f.targetLooksLikeOneBroker():
+		case (r.role == translationTopic || r.isOfEmittedHeartbeats()) && r.replicas > 1 && isOnTarget && f.targetLooksLikeOneBroker():
 			r.highestOnCluster = 1
 			found = append(found, highFactor{r})
 		}
@@ -201,6 +201,10 @@ func (s *setup) highestFactorOn(alias string) (highest int64) {
 	return highest
 }
 
+func (r replicationFactor) isOfEmittedHeartbeats() bool {
+	return r.key == keyHeartbeatsFactor && !r.flow.setting(conf.HeartbeatConnector, "emit.heartbeats.enabled").isOff()
+}
+
 func (r replicationFactor) exceedsExplicitFactors() bool {
 	matters := r.role == translationTopic || r.role == dataTopic
 	return matters && r.highestInFlow > 0 && r.replicas > max(r.highestInFlow, r.addresses)
@@ -218,11 +222,16 @@ func (r replicationFactor) hasNeedlessSingleReplica() bool {
 }
 
 // isSingleReplicaMinor is true for the source offsets, whose loss costs only duplicates. It is also true for the
-// records if a warning already asks how many brokers their cluster has, because the answer decides both factors.
+// records if another finding already doubts that their cluster has several brokers, because the answer decides both factors.
 func (r replicationFactor) isSingleReplicaMinor(found problems) bool {
 	asksForBrokers := func(p problem) bool {
-		other, ok := p.(highDefaultFactor)
-		return ok && other.cluster == r.cluster
+		switch other := p.(type) {
+		case highDefaultFactor:
+			return other.cluster == r.cluster
+		case highFactor:
+			return other.cluster == r.cluster && r.addresses == 1
+		}
+		return false
 	}
 	return r.role == sourceOffsetsTopic || r.role == dataTopic && slices.ContainsFunc(found, asksForBrokers)
 }
@@ -256,7 +265,7 @@ func (r replicationFactor) resizeFix(replicas int64) []remedy {
 		return s.countAddresses(c.Alias) != r.addresses || s.isConfluentCloud(c.Alias) != s.isConfluentCloud(r.cluster)
 	}
 	sharesLine := func(f *flow) bool {
-		createsTopic := f.runs() || r.component == conf.Worker && f.HasHerder
+		createsTopic := f.runs() || (r.component == conf.Worker || r.key == keyHeartbeatsFactor) && f.HasHerder
 		return createsTopic && f.clusterOfFactor(r.key) != r.cluster && f.setting(r.component, r.key).location() == r.location()
 	}
 	if own := fix[0].fallback; own != nil && slices.ContainsFunc(s.flows, sharesLine) && slices.ContainsFunc(s.Clusters, isUnlike) {

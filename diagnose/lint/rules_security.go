@@ -60,7 +60,9 @@ func findUnusableCredentials(s *setup) (found problems) {
 	all := connectionsOf(s)
 	anyHasJAAS := slices.ContainsFunc(all, connection.hasJAAS)
 	for _, c := range all {
-		if fault, cause := c.findFault(anyHasJAAS); fault != noSecurityFault {
+		if p, isUnshared := c.findUnsharedSecurity(); isUnshared {
+			found = append(found, p)
+		} else if fault, cause := c.findFault(anyHasJAAS); fault != noSecurityFault {
 			found = append(found, unusableCredentials{c, fault, settingLocation(cause)})
 		}
 	}
@@ -97,7 +99,7 @@ func (c connection) findFault(anyHasJAAS bool) (securityFault, conf.EffectiveSet
 		isKerberos := mechanism.IsDefault() || upperValue(mechanism) == "GSSAPI"
 		isOtherModule := loginModule.MatchString(jaas.Value) && !strings.Contains(jaas.Value, "Krb5")
 		switch {
-		case jaas.IsDefault() && anyHasJAAS:
+		case jaas.IsDefault() && anyHasJAAS && upperValue(mechanism) != "GSSAPI": // Kerberos commonly uses a JAAS file
 			return missingJAAS, protocol
 		case jaas.IsDefault() && !isKerberos:
 			return missingJAASEverywhere, protocol
@@ -144,7 +146,8 @@ func (p unusableCredentials) describe() draft {
 		d.cause = fmt.Sprintf("%s is set for %s, but sasl.jaas.config is not, so there are no credentials to authenticate with.",
 			protocol, p.alias)
 	case missingJAASEverywhere:
-		d.fixes = p.addFix("sasl.jaas.config", "…")
+		d.severity, d.fixes = finding.Info, p.addFix("sasl.jaas.config", "…")
+		d.consequence = "Without that file, MirrorMaker 2 cannot connect to cluster " + p.alias + "."
 		d.cause = fmt.Sprintf("%s is set for %s, but sasl.jaas.config is not: the credentials must come from the JVM's JAAS "+
 			"file (java.security.auth.login.config), or they are missing.", protocol, p.alias)
 	case missingMechanism:

@@ -26,7 +26,7 @@ type setup struct {
 	// Dedicated mode.
 	props            *confdoc.Properties
 	clustersInferred bool // the "clusters" key is missing and was inferred from other keys
-	hasCustomClasses bool // a custom policy, filter or plugin is configured, which may read keys of its own
+	plugins          pluginScope
 
 	// Strimzi.
 	resource  *confdoc.Node

@@ -13,14 +13,16 @@ import (
 // addDedicated adds an mm2.properties to the set, and checks its lines.
 func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	s := &setup{
-		item:             d,
-		files:            all,
-		mode:             mm2.ModeDedicated,
-		file:             d.File,
-		version:          all.opts.Version,
-		props:            d.Properties,
-		partial:          map[string]bool{d.File: d.IsPartial},
-		hasCustomClasses: slices.ContainsFunc(d.Properties.EffectiveEntries(), isCustomClassEntry),
+		item:    d,
+		files:   all,
+		mode:    mm2.ModeDedicated,
+		file:    d.File,
+		version: all.opts.Version,
+		props:   d.Properties,
+		partial: map[string]bool{d.File: d.IsPartial},
+	}
+	for _, e := range d.Properties.EffectiveEntries() {
+		s.plugins = max(s.plugins, pluginScopeOf(e.Key, e.Value))
 	}
 	if list := inferClusters(s.props); list != "" {
 		s.props, s.clustersInferred = s.props.WithEntry("clusters", list), true
@@ -56,16 +58,6 @@ func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	found = append(found, checkEntries(s)...)
 	markIntendedFlows(s)
 	return found
-}
-
-func isCustomClassEntry(e confdoc.PropertyEntry) bool {
-	return isCustomClass(e.Key, e.Value) && !strings.HasPrefix(e.Key, "config.providers.")
-}
-
-// isCustomClass reports whether a setting names a class that is not Kafka's and is given the whole configuration.
-func isCustomClass(key, value string) bool {
-	isKafkas := strings.HasPrefix(strings.TrimSpace(value), "org.apache.kafka.")
-	return strings.HasSuffix(key, ".class") && !isKafkas && !strings.Contains(key, "sasl.")
 }
 
 // hasMalformedClusters reports whether the value of "clusters" yields no usable aliases. The checks of values report

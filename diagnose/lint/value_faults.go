@@ -59,6 +59,7 @@ const (
 	invalidPattern
 	commentAsPattern
 	unmatchablePattern
+	groupsWithSpaces
 	illegalCharInPattern
 	quotedPattern
 	globPattern

@@ -51,11 +51,12 @@ func invalidValueIn(found problems) (invalidValue, bool) {
 func (p invalidValue) describe() draft {
 	wording := valueWordings[p.fault]
 	d := draft{
-		slug:     wording.slug,
-		severity: wording.severity,
-		at:       p.at,
-		cause:    p.fillIn(wording.cause),
-		fixes:    p.faultToFix().fixes(),
+		slug:             wording.slug,
+		severity:         wording.severity,
+		at:               p.at,
+		cause:            p.fillIn(wording.cause),
+		fixes:            p.faultToFix().fixes(),
+		harmsOnlyOffsets: p.fault == groupsWithSpaces,
 	}
 	if p.isOnlyPossible {
 		d.severity = finding.Warning

@@ -281,6 +281,12 @@ var valueWordings = map[valueFault]valueWording{
 		cause:    "No {filtered} name contains {reason}, so the pattern {element} matches nothing.",
 		advice:   "Separate patterns with commas, and alternatives with | and no spaces.",
 	},
+	groupsWithSpaces: {
+		slug:     slugs.FilterTooNarrow,
+		severity: finding.Warning,
+		cause: `Spaces do not separate patterns, so "{element}" matches only a group whose ID contains them. ` +
+			"If that is meant, write each space as [ ].",
+	},
 	illegalCharInPattern: {
 		slug:     slugs.FilterTooNarrow,
 		severity: finding.Warning,

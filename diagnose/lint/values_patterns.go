@@ -23,6 +23,7 @@ var patternKeys = []string{
 var (
 	repetitionRange = lazy.MustCompile(`\{\d+\s*,\s*\d*\}`)
 	globLikePattern = lazy.MustCompile(`^[A-Za-z0-9._-]*[A-Za-z0-9_-]\*$`)
+	spacedNames     = lazy.MustCompile(`^\w[\w.*+-]*(?:[ \t]+[\w.][\w.*+-]*)+$`)
 	wordOnlyPattern = lazy.MustCompile(`^\^?\[?\\w\]?[*+]\$?$`)
 )
 
@@ -132,6 +133,10 @@ func (v value) checkPattern(pattern string) problems {
 		return v.invalid(illegalCharInPattern, facts)
 	case facts.reason != "":
 		return v.invalid(unmatchablePattern, facts)
+	case v.filtered() == mm2.KeyGroups && spacedNames.MatchString(pattern):
+		corrected := strings.Replace(v.text, pattern, strings.Join(strings.Fields(pattern), ", "), 1)
+		facts.correction = &corrected
+		return v.invalid(groupsWithSpaces, facts)
 	case len(pattern) > 1 && hasAnyPrefix(pattern, `"`, "'"):
 		unquoted := strings.NewReplacer(`"`, "", `'`, "").Replace(v.text)
 		facts.correction = &unquoted

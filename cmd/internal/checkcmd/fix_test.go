@@ -15,8 +15,8 @@ a->b.enabled = true
 a->b.sync.group.offsets.enabled = true
 a->b.topcis = orders
 a->b.groups = a;b
-log.dirs = /data
-num.partitions = 3
+log.retention.hours = 1
+min.insync.replicas = 2
 producer.linger.ms = 5
 `
 	const want = `f: left for you: 5

@@ -1,0 +1,107 @@
+package lint
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// pluginScope says which keys the classes of a configuration that are not Kafka's own may read.
+type pluginScope int
+
+const (
+	noPlugin pluginScope = iota
+	// clientPlugin is a class of a client or worker, such as a metrics reporter. It has no say in what is replicated.
+	clientPlugin
+	// mirrorPlugin is a class that is given a connector's whole configuration, such as a replication policy or a filter.
+	mirrorPlugin
+)
+
+// pluginScopeOf returns the scope of the class that a setting names.
+func pluginScopeOf(key, value string) pluginScope {
+	isCustom := func(class string) bool { return class != "" && !strings.HasPrefix(class, "org.apache.kafka.") }
+	switch {
+	case strings.HasSuffix(key, "connector.class"), !slices.ContainsFunc(mm2.SplitList(value), isCustom):
+		return noPlugin
+	case strings.HasSuffix(key, ".class") && !strings.Contains(key, "sasl.") && !strings.Contains(key, "config.providers."):
+		return mirrorPlugin
+	case strings.HasSuffix(key, ".class"), strings.HasSuffix(key, ".classes"), isWrittenAs(key, "metric.reporters"), isWrittenAs(key, "security.providers"):
+		return clientPlugin
+	}
+	return noPlugin
+}
+
+// mayRead reports whether a key that Kafka does not know can be meant for a class of this scope.
+func (s pluginScope) mayRead(key string) bool {
+	return s == mirrorPlugin || s == clientPlugin && !startsLikeMirrorSetting(key)
+}
+
+// startsLikeMirrorSetting reports whether a key has the first word of one of MirrorMaker 2's settings, in the singular or plural.
+func startsLikeMirrorSetting(key string) bool {
+	firstWord := func(name string) string {
+		word, _, _ := strings.Cut(name, ".")
+		return strings.TrimSuffix(word, "s")
+	}
+	return slices.ContainsFunc(conf.MM2Keys(), func(k conf.MM2Key) bool {
+		return !strings.HasPrefix(k.Name, "metric") && firstWord(k.Name) == firstWord(key)
+	})
+}
+
+// foreignPrefixes are the namespaces of vendors' builds, schema registries, login libraries, monitoring and logging.
+var foreignPrefixes = []string{
+	"confluent.", "strimzi.", "aws.", "cruise.control.", "schema.registry.", "schemas.", "basic.auth.", "apicurio.", "oauth.",
+	"prometheus.", "otel.", "jmx.", "metrics.jmx.", "log4j.",
+}
+
+// isForeignKey reports whether a key's name shows that it is for other software, whose class may be configured outside the file.
+func isForeignKey(key string) bool {
+	if _, isKnown := conf.LookupKafkaKey(key); isKnown {
+		return false
+	}
+	return hasAnyPrefix(key, foreignPrefixes...) || strings.Contains(key, ".reporter.") || strings.Contains(key, ".interceptor.")
+}
+
+// isOfPlugin reports whether a key that looks like the setting of an unlisted cluster is rather that of a plug-in's own client, as
+// confluent.metrics.reporter.bootstrap.servers is. Aliases seldom have several words.
+func (s *setup) isOfPlugin(key, alias string) bool {
+	hasListedAlias := s.Deployment != nil && s.withoutWordsBeforeAlias(key) != ""
+	return strings.Contains(alias, ".") && !hasListedAlias && (isForeignKey(key) || s.plugins != noPlugin && !startsLikeMirrorSetting(key))
+}
+
+// harmlessUnknownFault returns the fault of a key that asks nothing of MirrorMaker 2, or noKeyFault for any other.
+func harmlessUnknownFault(key, value string) keyFault {
+	switch {
+	case hasAnyPrefix(key, "internal.key.converter", "internal.value.converter"):
+		return internalConverterKey
+	case key == "config.storage.partitions" && strings.TrimSpace(value) == "1":
+		return configPartitionsKey
+	case isForeignKey(key):
+		return foreignKey
+	}
+	return noKeyFault
+}
+
+// brokerTopicDefaults are the broker settings with which an author may mean to keep the records of the target topics safe.
+var brokerTopicDefaults = []string{"default.replication.factor", "min.insync.replicas", "log.retention.hours", "log.retention.ms"}
+
+// isBrokerKey reports whether key is a broker setting that users commonly copy from server.properties.
+func isBrokerKey(key string) bool {
+	return hasAnyPrefix(key, "transaction.state.log.", "offsets.topic.", "log.cleaner.", "zookeeper.") ||
+		slices.Contains(brokerTopicDefaults, key) ||
+		slices.Contains([]string{
+			"auto.create.topics.enable", "num.partitions", "ssl.client.auth", "log.dirs", "inter.broker.protocol.version",
+			"unclean.leader.election.enable", "delete.topic.enable", "authorizer.class.name", "super.users", "advertised.listeners",
+			"broker.id", "num.network.threads", "num.io.threads", "security.inter.broker.protocol", "sasl.enabled.mechanisms",
+			"sasl.mechanism.inter.broker.protocol",
+		}, key)
+}
+
+// classifyBrokerKey gives a warning only for a setting that would protect records. The others concern the broker alone.
+func classifyBrokerKey(key string) keyVerdict {
+	if slices.Contains(brokerTopicDefaults, key) {
+		return untypedKey(key).withFault(brokerTopicDefault)
+	}
+	return untypedKey(key).withFault(brokerKey)
+}
