@@ -32,7 +32,7 @@ func TestIgnoredLineIsAWarningOnlyIfItWouldChangeSomething(t *testing.T) {
 		"source.cluster.bootstrap.servers = west-1:9092":          "6 warning wrong-prefix",
 
 		"west->east.topcs = x\nwest->east.enabled = false":               "6 info misspelt-key",
-		"west->east.emit.heartbeats = false\nwest->east.enabled = false": "6 error misspelt-key",
+		"west->east.emit.heartbeats = false\nwest->east.enabled = false": "6 warning misspelt-key",
 		"A->B.enabled = false": "6 info unknown-alias-in-flow",
 		"A->B.enabled = true":  "6 error unknown-alias-in-flow",
 
