@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -159,8 +160,10 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 
 // stopAndRewindFix is for consumers that have read ahead on the target. Its first step lists them.
 func stopAndRewindFix(f *flow.Flow, rows []flow.GroupPartition, consumers, closing string) repair.Fix {
-	fix := stopConsumersFix(f, rows[0].Group, consumers, closing)
-	fix.Text = fmt.Sprintf("Stop its consumers on %s, and rewind it: MirrorMaker 2 never lowers an offset. %s", f.Target, closing)
-	fix.Steps = append(fix.Steps, repair.RewindAfterStopSteps(f, rows)...)
-	return fix
+	return repair.Fix{
+		Mode:   mm2.ModeKafka,
+		WaitMs: repair.NextCommitWaitMs(f),
+		Text:   fmt.Sprintf("Stop its consumers on %s, and rewind it: MirrorMaker 2 never lowers an offset. %s", f.Target, closing),
+		Steps:  append([]repair.Step{stopConsumersStep(f, rows[0].Group, ": "+consumers)}, repair.RewindAfterStopSteps(f, rows)...),
+	}
 }
