@@ -4,7 +4,7 @@
 
 install jq jq # tests of printed commands skip without these
 install curl curl
-run_elsewhere='/(internal/offset|translate)(/|$)|/(agreement|exhaustive|laws|lives|sweep|fixes|fix|anonymous)$'
+run_elsewhere='/(internal/offset|translate)(/|$)|/(agreement|exhaustive|laws|lives|sweep|fixes|fix|anonymous|scripts)$'
 of_part=(grep -E '/(cmd|diagnose)(/|$)')
 [ "$part" -eq 0 ] || of_part+=(--invert-match)
 mapfile -t packages < <(go list ./... | grep -vE "$run_elsewhere" | "${of_part[@]}")

@@ -10,6 +10,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
 var (
@@ -20,10 +21,13 @@ var (
 
 // scriptCondition adds [shell] to testscript's conditions. It implies [unix].
 func scriptCondition(name string) (bool, error) {
-	if name != "shell" {
-		return false, fmt.Errorf("unknown condition %q", name)
+	switch name {
+	case "shell":
+		return host.Shell() == nil, nil
+	case "long":
+		return pace.IsLongRun(), nil
 	}
-	return host.Shell() == nil, nil
+	return false, fmt.Errorf("unknown condition %q", name)
 }
 
 // A script that forgets a condition passes on Linux, where most changes are tested.
