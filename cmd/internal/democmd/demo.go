@@ -133,14 +133,11 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	if err := os.Chdir(filepath.Dir(p.PropertiesPath)); err != nil {
 		return problem.Wrap(problem.Incomplete, err)
 	}
-	file, symptom := filepath.Base(p.PropertiesPath), s.Symptom
+	file := filepath.Base(p.PropertiesPath)
 	if o.Name == "" && len(o.Args) == 0 && !o.Fixed {
 		return o.tellStory(ctx, s, file)
 	}
-	if o.Fixed {
-		symptom = cmp.Or(s.Cure, "after the fix")
-	}
-	o.say("demo " + s.Name + ": " + symptom)
+	o.say("demo " + s.Name + ": " + s.Situation(o.Fixed))
 	return o.diagnose(ctx, s, file)
 }
 
@@ -230,7 +227,7 @@ func keepRunning(ctx context.Context, o *demoOptions, s demo.Scenario, p *demo.C
 	file := filepath.Base(p.PropertiesPath)
 	line := func(args ...string) { fmt.Fprintln(o.streams.Out, "  "+cmdline.ShellLine(args)) }
 	fmt.Fprintf(o.streams.Out, "Two demo clusters are running until you press Ctrl+C, for up to an hour.\n%s: %s.\n\nIn another terminal:\n",
-		s.Name, s.Symptom)
+		s.Name, s.Situation(o.Fixed))
 	me := executableName()
 	line("cd", filepath.Dir(p.PropertiesPath))
 	line(append([]string{me, "diagnose", file}, s.DiagnoseArgs(o.Fixed)...)...)
