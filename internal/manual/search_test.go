@@ -55,6 +55,7 @@ func TestSearchBySymptom(t *testing.T) {
 		"checkpoints, but no committed offsets":     "301 302 304",
 		"UnknownMemberId in MirrorMaker 2's log":    "302",
 		"offsets on the target stand still":         "302 303 301 304 201",
+		"target offset stuck":                       "302 303 301 304 201",
 		"negative lag":                              "401 403 405",
 		"some topics sync, others do not":           "109 103 204 206",
 		"offset out of range on the target":         "309 311 406 605",
@@ -96,6 +97,7 @@ func TestSearchUsesStemsAndSynonyms(t *testing.T) {
 		"offsets expiring":                              "MM2D-307",
 		"javax.net.ssl.SSLHandshakeException":           "MM2D-002",
 		"verifying that all messages were copied":       "compare",
+		"support for a custom replication policy":       "inputs",
 		"GitHub Actions":                                "ci",
 	} {
 		if got := index().Search(words); len(got) == 0 || got[0] != want {

@@ -102,3 +102,13 @@ func TestEveryPageFitsAndHasNoMarkup(t *testing.T) {
 		}
 	}
 }
+
+func TestExcerptDoesNotEndWithAnIntroduction(t *testing.T) {
+	const markdown = "Restart it.\n\nTo abort a transaction:\n\n```\nfirst\nsecond\n```\n"
+	for rows, want := range map[int]int{2: 1, 3: 1, 4: 4} {
+		p := &markdownPrinter{screen: streamsOfWidth(new(strings.Builder), "80").OutScreen()}
+		if p.excerpt(markdown, 0, rows); len(p.lines) != want {
+			t.Errorf("%d rows hold %q, want %d lines", rows, p.lines, want)
+		}
+	}
+}

@@ -40,17 +40,19 @@ func (p *markdownPrinter) terminalRows() int {
 }
 
 // excerpt adds as many whole blocks of the Markdown as fit in a limited number of terminal rows; the parameter most is
-// that limit. If even the first block is too long, it is cut off.
+// that limit. If even the first block is too long, it is cut off. A later block that only introduces an omitted one is omitted too.
 func (p *markdownPrinter) excerpt(markdown string, indent, most int) {
-	room := p.terminalRows() + most
+	room, complete := p.terminalRows()+most, len(p.lines)
 	for i, b := range convertMarkdown(p.screen, markdown, indent) {
-		before := len(p.lines)
 		p.lines = append(p.lines, b.lines...)
 		if p.terminalRows() <= room {
+			if introducesNext := strings.HasSuffix(strings.Join(b.lines, ""), ":"); !introducesNext || i == 0 {
+				complete = len(p.lines)
+			}
 			continue
 		}
 		if i > 0 {
-			p.lines = p.lines[:before]
+			p.lines = p.lines[:complete]
 			return
 		}
 		for p.terminalRows() > room {
