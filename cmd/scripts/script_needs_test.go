@@ -19,7 +19,7 @@ var (
 	needsLinux = regexp.MustCompile(`^(\[unix\] )?answer |^[^\[#].*/dev/full`)
 )
 
-// scriptCondition adds [shell] to testscript's conditions. It implies [unix].
+// scriptCondition adds two conditions to testscript's: [shell], which implies [unix], and [long].
 func scriptCondition(name string) (bool, error) {
 	switch name {
 	case "shell":

@@ -188,7 +188,7 @@ func (in *inputs) producerTopicsCaveat(subjects []plan.CaveatSubject) plan.Cavea
 		return in.ownTopicsCaveat(plan.CaveatProducerTopics, subjects)
 	}
 	return caveat(plan.CaveatProducerTopics, subjects,
-		"auto.offset.reset decides where groups start in %s's own %s. If producers will write there, use mm2doctor cutover",
+		"auto.offset.reset decides where groups start in %s's own topics (%s). If producers will write there, use mm2doctor cutover",
 		in.to.Alias, listSubjects(subjects, byTopic))
 }
 

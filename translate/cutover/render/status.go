@@ -133,7 +133,7 @@ func (form statusForm) writeTasks(out *layout.FieldWriter, s *cutover.Status, o 
 		}
 	}
 	if len(deferred) > 0 {
-		out.Field(layout.Field{Label: "later", Text: "status shows " + strings.Join(deferred, ", and ") + "."})
+		out.Field(layout.Field{Label: "later", Text: "After that, this command shows " + strings.Join(deferred, ", and ") + "."})
 	}
 	for i := range steps {
 		label := taskLabel(steps[i].Kind)
