@@ -22,7 +22,6 @@ var patternKeys = []string{
 
 var (
 	repetitionRange = lazy.MustCompile(`\{\d+\s*,\s*\d*\}`)
-	globLikePattern = lazy.MustCompile(`^[A-Za-z0-9._-]*[A-Za-z0-9_-]\*$`)
 	spacedNames     = lazy.MustCompile(`^\w[\w.*+-]*(?:[ \t]+[\w.][\w.*+-]*)+$`)
 	wordOnlyPattern = lazy.MustCompile(`^\^?\[?\\w\]?[*+]\$?$`)
 )
@@ -141,8 +140,9 @@ func (v value) checkPattern(pattern string) problems {
 		unquoted := strings.NewReplacer(`"`, "", `'`, "").Replace(v.text)
 		facts.correction = &unquoted
 		return v.invalid(quotedPattern, facts)
-	case globLikePattern.MatchString(pattern):
-		corrected := strings.Replace(v.text, pattern, strings.TrimSuffix(pattern, "*")+".*", 1)
+	}
+	if meant, isGlob := mm2.CorrectGlob(pattern); isGlob {
+		corrected := strings.Replace(v.text, pattern, meant, 1)
 		facts.correction = &corrected
 		return v.invalid(globPattern, facts)
 	}

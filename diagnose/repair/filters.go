@@ -11,7 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// IncludeInFilterSteps returns steps that edit the groups or topics filter so that it also matches the given names, and nothing else new.
+// IncludeInFilterSteps returns steps that edit the groups or topics filter so that it also matches the given names. It matches
+// nothing else new, unless it corrects a glob in groups that was meant to match one of them.
 func IncludeInFilterSteps(f *flow.Flow, names []string, decide func(string) flow.FilterDecision) (steps []Step) {
 	if f.HasSeveralConnectors() && len(names) > 0 {
 		if strings.HasPrefix(decide(names[0]).Entry.Key, mm2.KeyGroups) {
@@ -102,13 +103,23 @@ func listsThatInclude(names []string, decide func(string) flow.FilterDecision) (
 		if d.Excluded {
 			list = withoutExclusionOf(byList[key], list, decide)
 		} else {
-			for _, name := range byList[key] {
-				list = append(list, LiteralPattern(name))
-			}
+			list = withInclusionOf(byList[key], list, key == mm2.KeyGroups)
 		}
 		lists = append(lists, snapshot.NameValue{Name: key, Value: strings.Join(list, ", ")})
 	}
 	return lists
+}
+
+// withInclusionOf returns an include list that matches all of the names. Correcting a glob also covers groups that were not named.
+// That is not done for topics, where a wider pattern could replicate much more, or start a loop.
+func withInclusionOf(names, list []string, correctsGlobs bool) []string {
+	list, names = slices.Clone(list), slices.Clone(names)
+	for i, entry := range list {
+		if meant, isGlob := mm2.CorrectGlob(entry); correctsGlobs && isGlob && slices.ContainsFunc(names, matcher(meant)) {
+			list[i], names = meant, slices.DeleteFunc(names, matcher(meant))
+		}
+	}
+	return append(list, literalPatterns(names)...)
 }
 
 // withoutExclusionOf returns an exclude list that matches none of the names. It drops each entry that is one of them,

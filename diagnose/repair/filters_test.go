@@ -22,3 +22,20 @@ func TestWithoutExclusionOf(t *testing.T) {
 		}
 	}
 }
+
+func TestIncludingAGroupCorrectsTheGlobThatWasMeantForIt(t *testing.T) {
+	for _, c := range []struct{ key, list, names, want string }{
+		{"groups", "shop-*", "shop-web", "shop-.*"},
+		{"groups", "audit, shop-*", "shop-web billing", "audit, shop-.*, billing"},
+		{"groups", "shop-*", "billing", "shop-*, billing"},
+		{"topics", "shop-*", "shop-web", "shop-*, shop-web"},
+	} {
+		decide := func(string) (d flow.FilterDecision) {
+			d.Entry.Key, d.Entry.Value = c.key, c.list
+			return d
+		}
+		if got := listsThatInclude(strings.Fields(c.names), decide); len(got) != 1 || got[0].Value != c.want {
+			t.Errorf("%s = %s with %s becomes %v, want %s", c.key, c.list, c.names, got, c.want)
+		}
+	}
+}

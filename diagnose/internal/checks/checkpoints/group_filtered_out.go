@@ -181,6 +181,9 @@ func (p almostMatchedGroups) Finding() *finding.Finding {
 		Subject:  finding.Subject{Group: p.ids[0], File: setting.File, Line: setting.Line, Key: mm2.KeyGroups},
 		Cause:    p.decision.ExclusionReason("group ID") + ". MirrorMaker 2 matches whole names and is case-sensitive",
 	}
+	if len(p.ids) > 1 {
+		fd.Subjects = check.SubjectsFromGroupIDs(p.ids)
+	}
 	fd.AddEvidence("left out", flow.JoinTruncated(p.ids, 5))
 	fd.AddEvidence(mm2.KeyGroups, setting.Value)
 	return fd
