@@ -20,11 +20,15 @@ type configuration struct {
 
 func parseFiles(files []loader.File, o Options) configuration {
 	loaded := loader.Load(files, o.Version)
+	return configuration{items: loaded.Items, workers: loaded.Workers, templates: loaded.Templates, order: orderOf(files), opts: o}
+}
+
+func orderOf(files []loader.File) map[string]int {
 	order := map[string]int{}
 	for i, f := range slices.Backward(files) {
 		order[f.Name] = i
 	}
-	return configuration{items: loaded.Items, workers: loaded.Workers, templates: loaded.Templates, order: order, opts: o}
+	return order
 }
 
 // after returns a changed copy, which is resolved by the rules of the given release.

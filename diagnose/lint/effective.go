@@ -41,10 +41,12 @@ type FlowSettings struct {
 
 // EffectiveSettings returns, for each flow, the settings that its connectors and its worker end up with.
 func EffectiveSettings(files []loader.File, o Options) (flows []FlowSettings) {
-	all, _ := parseFiles(files, o).load()
-	for _, s := range all.setups {
-		for _, f := range s.flowsOfAllPairs() {
-			flows = append(flows, f.allSettings())
+	for _, set := range parseSets(files, o) {
+		all, _ := set.load()
+		for _, s := range all.setups {
+			for _, f := range s.flowsOfAllPairs() {
+				flows = append(flows, f.allSettings())
+			}
 		}
 	}
 	return flows

@@ -6,6 +6,8 @@
 package lint
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
@@ -23,16 +25,27 @@ type Options struct {
 	// Moves is the history of cutover by the name of each flow, which Expect follows.
 	Moves    map[string]*snapshot.RecordedMoves
 	Purposes mm2.DeclaredPurposes
+	// SeparateFiles names the files that are each judged as a set of their own, such as the scripts of a directory: nothing shows
+	// whether they add to the other files or replace them. They never change the findings of another file.
+	SeparateFiles map[string]bool
+	// separateFile is the one of SeparateFiles that is being judged, or "".
+	separateFile string
 	// upgradesFrom is the release that runs now, if Version is the goal of an upgrade.
 	upgradesFrom mm2.Version
 }
 
-// Run lints all files together, since the connectors of a flow may be spread over several. Findings are sorted by input
+// Run lints the files together, since the connectors of a flow may be spread over several. Findings are sorted by input
 // file order and line. A syntax error is returned as a finding.
-func Run(files []loader.File, o Options) []finding.Finding {
-	r := parseFiles(files, o).runRules()
-	r.reviewAdvice()
-	return r.sortedFindings()
+func Run(files []loader.File, o Options) (found []finding.Finding) {
+	for _, set := range parseSets(files, o) {
+		r := set.runRules()
+		r.reviewAdvice()
+		r.keepToSeparateFile()
+		found = append(found, r.sortedFindings()...)
+	}
+	order := orderOf(files)
+	slices.SortStableFunc(found, func(a, b finding.Finding) int { return order[a.Subject.File] - order[b.Subject.File] })
+	return found
 }
 
 // runRules returns a report whose advice has not been tried yet.

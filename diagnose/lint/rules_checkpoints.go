@@ -24,14 +24,14 @@ func findMissingCheckpointConnector(f *flow) problems {
 	return found
 }
 
-// mayGetConnectorLater reports whether a template or a Kustomize overlay may add a connector that the files do not
-// show.
+// mayGetConnectorLater reports whether a template, a Kustomize overlay or a file outside the set may add a connector
+// that the files do not show.
 func (f *flow) mayGetConnectorLater() bool {
 	s := f.setup
 	if mirror := f.at[wholeMirror]; s.mode == mm2.ModeStrimzi {
 		return s.overlay || s.files.templateOf(s.file).MayAddSiblings(mirror.line, mirror.col)
 	}
-	return s.partial[f.location().file]
+	return s.partial[f.location().file] || s.files.opts.separateFile != ""
 }
 
 type missingCheckpointConnector struct{ flow *flow }

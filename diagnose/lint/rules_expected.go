@@ -134,7 +134,7 @@ func (p expectedButFiltered) awaitsTurnaround() bool {
 // findUnusableActiveSide reports an `expect.activeSide` that is no cluster's alias, or not the source of an enabled flow.
 func findUnusableActiveSide(s *setup) problems {
 	active := s.files.opts.Expect.ActiveCluster
-	if active == "" || len(s.flows) == 0 {
+	if active == "" || len(s.flows) == 0 || s.files.opts.separateFile != "" {
 		return nil
 	}
 	if !slices.ContainsFunc(s.files.setups, func(other *setup) bool { return other.hasAlias(active) }) {

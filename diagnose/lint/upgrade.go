@@ -39,7 +39,8 @@ func CheckUpgrade(files []loader.File, from Options, to mm2.Version) (UpgradeRep
 	}
 	u := UpgradeReport{From: from.Version.String(), To: to.String(), NewFindings: []finding.Finding{}, FixedBugs: []KnownBug{},
 		NewBugs: []KnownBug{}}
-	after := Options{Version: to, Expect: from.Expect, Moves: from.Moves, Purposes: from.Purposes, upgradesFrom: from.Version}
+	after := from
+	after.Version, after.VersionRange, after.upgradesFrom = to, mm2.VersionRange{}, from.Version
 	now := Run(files, from)
 	for _, f := range Run(files, after) {
 		known := slices.ContainsFunc(now, func(n finding.Finding) bool {

@@ -123,6 +123,7 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 	if err != nil {
 		return err
 	}
+	opts.SeparateFiles = foundScripts(files, o.Files)
 	if o.UpgradeTo != "" {
 		return o.reportUpgrade(files, opts)
 	}
@@ -284,12 +285,11 @@ func readConfigDir(root string, warnings io.Writer) ([]loader.File, error) {
 	}
 	var out []loader.File
 	for _, path := range paths {
-		b, err := limit.Configuration.ReadFile(path)
-		isScript := slices.Contains(scriptExtensions, strings.ToLower(filepath.Ext(path)))
-		if err != nil && isScript { // most scripts are unrelated, so one that is unreadable or huge must not fail the run
-			fmt.Fprintf(warnings, "skipped: %v\n", err)
+		if isScript(path) {
+			out = append(out, readFoundScript(path, warnings)...)
 			continue
 		}
+		b, err := limit.Configuration.ReadFile(path)
 		if _, tooLarge := errors.AsType[*limit.Error](err); tooLarge && !output.FileHasFormat(path, loader.MentionsMM2Config) {
 			fmt.Fprintf(warnings, "skipped: %s: larger than %s, the limit for a configuration\n", path, limit.Configuration)
 			continue
@@ -297,17 +297,7 @@ func readConfigDir(root string, warnings io.Writer) ([]loader.File, error) {
 		if err != nil {
 			return nil, input.ReadError(err, "make it readable, or specify the files to check instead of the directory")
 		}
-		isConfig := false
-		if isScript {
-			// Judging a part of a script's connectors would report the others as missing.
-			read, named := loader.CountScriptConnectors(b)
-			if isConfig = read > 0 && read >= named; read < named {
-				fmt.Fprintf(warnings, "skipped: %s: not all of its connectors can be read without running the script\n", path)
-			}
-		} else {
-			isConfig = loader.MentionsMM2Config(b) || loader.IsConnectWorkerConfig(b)
-		}
-		if isConfig {
+		if loader.MentionsMM2Config(b) || loader.IsConnectWorkerConfig(b) {
 			out = append(out, loader.File{Name: path, Bytes: b})
 		}
 	}
@@ -366,9 +356,6 @@ func listCandidateFiles(root string) ([]string, error) {
 	}
 	return slices.DeleteFunc(paths, func(p string) bool { return twice[p] }), nil
 }
-
-// scriptExtensions lists the shell scripts of a directory, which are checked only if they hold connector JSON.
-var scriptExtensions = []string{".sh", ".bash", ".zsh"}
 
 // nonConfigExtensions lists file types that are skipped when scanning a directory: documentation, source code and reports often quote
 // configurations.

@@ -3,11 +3,17 @@ package checkcmd
 import (
 	"bytes"
 	"encoding/json"
+	"os"
+	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/testfiles"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -28,16 +34,19 @@ func TestCheckReadsConnectorsInScriptsOfADirectory(t *testing.T) {
 		want      []string
 		isSkipped bool
 	}{
-		"curl":              {script: shebang + curl(faulty), want: []string{forgotten}},
-		"no shebang":        {script: "set -e\n" + curl(faulty), want: []string{forgotten}},
-		"here-document":     {script: shebang + "cat <<END\nusage: x\nEND\n" + heredoc(faulty), want: []string{forgotten}},
-		"spliced variables": {script: shebang + curl(connector(`'"${1:-x}"'`, sync+`, "tasks.max": "'$(nproc)'"`))},
-		"expansions":        {script: shebang + heredoc(connector("$src", sync+`, "tasks.max": "$1", "groups": "\${file:/g:list}"`))},
-		"commented out":     {script: shebang + "# " + curl(strings.ReplaceAll(faulty, "\n", ""))},
-		"unrelated":         {script: "clusters=$(list-clusters)\nregion=eu\n"},
-		"only a name":       {script: shebang + "curl http://connect:8083/connectors/MirrorSourceConnector/status\n"},
-		"unquoted variable": {script: shebang + heredoc(connector("x:9092", `, "tasks.max": $n`)), isSkipped: true},
-		"partly readable":   {script: shebang + curl(faulty) + "body='" + faulty + "'\n", isSkipped: true},
+		"curl":                {script: shebang + curl(faulty), want: []string{forgotten}},
+		"no shebang":          {script: "set -e\n" + curl(faulty), want: []string{forgotten}},
+		"here-document":       {script: shebang + "cat <<END\nusage: x\nEND\n" + heredoc(faulty), want: []string{forgotten}},
+		"spliced variables":   {script: shebang + curl(connector(`'"${1:-x}"'`, sync+`, "tasks.max": "'$(nproc)'"`))},
+		"expansions":          {script: shebang + heredoc(connector("$src", sync+`, "tasks.max": "$1", "groups": "\${file:/g:list}"`))},
+		"arithmetic":          {script: shebang + curl(connector("x:9092", sync+`, "tasks.max": "'$((N-1))'"`))},
+		"deleted and created": {script: shebang + "curl -X DELETE connect:8083/connectors/c\n" + curl(faulty), want: []string{forgotten}},
+		"only validated":      {script: shebang + strings.Replace(curl(faulty), "connectors", "connector-plugins/c/config/validate", 1), isSkipped: true},
+		"commented out":       {script: shebang + "# " + curl(strings.ReplaceAll(faulty, "\n", ""))},
+		"unrelated":           {script: "clusters=$(list-clusters)\nregion=eu\n"},
+		"only a name":         {script: shebang + "curl http://connect:8083/connectors/MirrorSourceConnector/status\n"},
+		"unquoted variable":   {script: shebang + heredoc(connector("x:9092", `, "tasks.max": $n`)), isSkipped: true},
+		"partly readable":     {script: shebang + curl(faulty) + "body='" + faulty + "'\n", isSkipped: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sound := testfiles.MinimalConfig + "sync.group.offsets.enabled = true\n"
@@ -60,5 +69,79 @@ func TestCheckReadsConnectorsInScriptsOfADirectory(t *testing.T) {
 				t.Errorf("got %q, want %q; standard error: %q", got, c.want, errs.String())
 			}
 		})
+	}
+}
+
+// findingsOutside checks a directory, and returns the whole findings of all files but one, and the number of findings in that one.
+func findingsOutside(t *testing.T, dir, file string) (others []map[string]any, own int) {
+	t.Helper()
+	var out, errs bytes.Buffer
+	cmd := New(&term.Streams{Out: &out, Err: &errs, Env: func(string) string { return "" }})
+	cmd.SetArgs([]string{dir, "-o", "json", "--fail-on", "never", "--skip-others"})
+	if err := cmd.Execute(); err != nil {
+		t.Fatal(err)
+	}
+	var report struct{ Findings []map[string]any }
+	if err := json.Unmarshal(out.Bytes(), &report); err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range report.Findings {
+		if name, _ := f["subject"].(map[string]any)["file"].(string); filepath.Base(name) == file {
+			own++
+		} else {
+			others = append(others, f)
+		}
+	}
+	return others, own
+}
+
+func TestAddingAScriptNeverChangesTheFindingsOfOtherFiles(t *testing.T) {
+	fixtures, _ := filepath.Glob("../../../fixtures/expected/lint/*/*")
+	fixtures = slices.DeleteFunc(fixtures, func(path string) bool { return filepath.Ext(path) == ".txt" })
+	if len(fixtures) < 100 {
+		t.Fatalf("found only %d fixtures", len(fixtures))
+	}
+	write := func(path, text string) {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, fixture := range fixtures {
+		text, err := os.ReadFile(fixture)
+		if err != nil {
+			t.Fatal(err)
+		}
+		dir := t.TempDir()
+		config := filepath.Join(dir, filepath.Base(fixture))
+		write(config, string(text))
+		// The script repeats and reverses each flow of the fixture, with another policy and protocol.
+		script := "#!/bin/sh\n"
+		flows := lint.EffectiveSettings([]loader.File{{Name: config, Bytes: text}}, lint.Options{})
+		for _, flow := range append(flows, lint.FlowSettings{Flow: "x->y"}) {
+			source, target, _ := strings.Cut(flow.Flow, "->")
+			addresses := map[string]string{source: "s:9092", target: "t:9092"}
+			for _, c := range flow.Components {
+				for _, s := range c.Settings {
+					if side, isAddress := strings.CutSuffix(s.Key, ".cluster.bootstrap.servers"); isAddress {
+						addresses[map[string]string{"source": source, "target": target}[side]] = s.Value
+					}
+				}
+			}
+			for _, class := range []string{"MirrorSourceConnector", "MirrorCheckpointConnector"} {
+				for from, to := range map[string]string{source: target, target: source} {
+					body, _ := json.Marshal(map[string]string{
+						"connector.class": class, "source.cluster.alias": from, "target.cluster.alias": to,
+						"source.cluster.bootstrap.servers": addresses[from], "target.cluster.bootstrap.servers": addresses[to],
+						"source.cluster.security.protocol": "SSL", "replication.policy.class": mm2.IdentityPolicyClass,
+					})
+					script += "curl -X PUT c:8083/connectors/c/config -d @- <<'EOF'\n" + string(body) + "\nEOF\n"
+				}
+			}
+		}
+		before, _ := findingsOutside(t, dir, "a.sh")
+		write(filepath.Join(dir, "a.sh"), script)
+		if after, own := findingsOutside(t, dir, "a.sh"); own == 0 || !reflect.DeepEqual(before, after) {
+			t.Errorf("%s: %d findings in the script\nbefore: %v\n after: %v", fixture, own, before, after)
+		}
 	}
 }

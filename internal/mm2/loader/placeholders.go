@@ -14,17 +14,20 @@ import (
 const maskChar = "¤"
 
 var (
-	// valuePlaceholder matches Jinja, Helm, ERB, Terraform, make and envsubst placeholders, but not a config provider's ${provider:key}.
-	// wordPlaceholder matches :NAME:, @NAME@, %NAME%, $NAME and <NAME>.
-	valuePlaceholder = lazy.MustCompile(`\{\{.*?\}\}|\{[%#].*?[%#]\}|<%.*?%>|%\{.*?\}|\$\{[^}:]*\}|\$\{[A-Za-z_]\w*:[-=?+][^}]*\}|\$\([A-Za-z_]\w*\)`)
-	wordPlaceholder  = lazy.MustCompile(`(?:^|["'=,\s])(?::[A-Z][A-Z0-9_]*:|@[A-Za-z_][\w.]*@|%[A-Z][A-Z0-9_]*%|\$[A-Z][A-Z0-9_]{2,}|<[A-Za-z][^<>]*>)(?:$|["',;:.\s])`)
+	// valuePlaceholder matches Jinja, Helm, ERB, Terraform, make and envsubst placeholders and shell arithmetic, but not
+	// a config provider's ${provider:key}.
+	// wordPlaceholder matches :NAME:, @NAME@, %NAME%, __NAME__, $NAME and <NAME>.
+	valuePlaceholder = lazy.MustCompile(`\{\{.*?\}\}|\{[%#].*?[%#]\}|<%.*?%>|%\{.*?\}|\$\{[^}:]*\}|\$\{[A-Za-z_]\w*:[-=?+][^}]*\}|` +
+		`\$\([A-Za-z_]\w*\)|\$\(\(.*?\)\)`)
+	wordPlaceholder = lazy.MustCompile(`(?:^|["'=,\s])(?::[A-Z][A-Z0-9_]*:|@[A-Za-z_][\w.]*@|%[A-Z][A-Z0-9_]*%|__[A-Z][A-Z0-9_]*__|` +
+		`\$[A-Z][A-Z0-9_]{2,}|<[A-Za-z][^<>]*>)(?:$|["',;:.\s])`)
 	// statementLine matches a line that consists only of a template directive, such as a condition, loop or include.
 	statementLine = lazy.MustCompile(`^\s*(?:\{\{.*\}\}|\{[%#].*[%#]\}|<%.*%>|%\{.*\})\s*,?\s*$`)
 )
 
 // FindPlaceholder returns the first template placeholder in value, or "".
 func FindPlaceholder(value string) string {
-	if !strings.ContainsAny(value, "{%<@:$"+maskChar) {
+	if !strings.ContainsAny(value, "{%<@:$"+maskChar) && !strings.Contains(value, "__") {
 		return ""
 	}
 	if m := valuePlaceholder.FindString(value); m != "" {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 var (
@@ -15,23 +14,12 @@ var (
 	commentLine = lazy.MustCompile(`(?m)^[ \t]*#.*`)
 	// splicedVariable interrupts a string in single quotes, as in '{"topics": "'"$TOPICS"'"}'. The second group is the
 	// rest of the JSON string, if no other variable follows in it.
-	splicedVariable = lazy.MustCompile(`('"?(?:\$\w+|\$\{[^{}'\n]*\}|\$\([^()'\n]*\))"?')([^"'\n]*")?`)
+	splicedVariable = lazy.MustCompile(`('"?(?:\$\w+|\$\{[^{}'\n]*\}|\$\(\([^'\n]*?\)\)|\$\([^()'\n]*\))"?')([^"'\n]*")?`)
 	curlBody        = lazy.MustCompile(`\s(?:-d|--data|--data-raw|--data-binary|--json)[\s\\=]*'(\s*\{[^']*\}\s*)'`)
 	// expansion matches what the shell replaces in a here-document: an escaped character, a variable or a command.
-	expansion      = lazy.MustCompile("\\\\[$`\\\\]|\\$\\w+|\\$\\{[^{}]*\\}|\\$\\([^()]*\\)|`[^`]*`")
-	nonWord        = lazy.MustCompile(`\W`)
-	connectorClass = lazy.MustCompile(`connector\.class\W+[\w.]*Mirror(?:Source|Checkpoint|Heartbeat)`)
+	expansion = lazy.MustCompile("\\\\[$`\\\\]|\\$\\w+|\\$\\{[^{}]*\\}|\\$\\([^()]*\\)|`[^`]*`")
+	nonWord   = lazy.MustCompile(`\W`)
 )
-
-// CountScriptConnectors returns how many MirrorMaker 2 connectors Load finds as JSON in a shell script, and how many the script
-// names outside its comments.
-func CountScriptConnectors(script []byte) (read, named int) {
-	named = len(connectorClass.FindAllIndex(blankComments(script), -1))
-	if _, ok := extractConnectors(script); ok {
-		read = len(connectorsAmong(Load([]File{{Name: "script", Bytes: script}}, mm2.Version{}).Items))
-	}
-	return read, named
-}
 
 // extractConnectors blanks all of a script but the connectors' JSON that it gives to curl in single quotes, or has in
 // here-documents. Lines stay as they are, and so do columns, except behind an expansion in a here-document.

@@ -1,0 +1,157 @@
+package loader
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// ScriptKind says what a shell script does with MirrorMaker 2 connectors, as far as its text shows.
+type ScriptKind int
+
+const (
+	// UnrelatedScript has no connector.class of MirrorMaker 2 outside its comments.
+	UnrelatedScript ScriptKind = iota
+	// UnreadableScript has a connector that may be a part, an example or a template of what Connect gets.
+	UnreadableScript
+	// SendingScript sends each of its connectors to Connect as a whole configuration, unchanged.
+	SendingScript
+)
+
+var (
+	connectorClass = lazy.MustCompile(`connector\.class\W+[\w.]*Mirror(?:Source|Checkpoint|Heartbeat)`)
+	connectorName  = lazy.MustCompile(`"name"\s*:\s*"([^"]*)"`)
+	curlCommand    = lazy.MustCompile(`\bcurl\s`)
+	printCommand   = lazy.MustCompile(`(?:^|[;&|({])\s*(?:echo|printf|:)\s[^;&|(]*$`)
+	curlMethod     = lazy.MustCompile(`\s(?:-[a-zA-Z]*X|--request)[\s=]*["']?([^\s"']+)`)
+	// connectorsPath has the connector's name in its first group, and the rest of the path in its second.
+	connectorsPath = lazy.MustCompile(`/connectors(?:/([^/\s?;]+)([^\s"'?;)]*)|/?(?:[\s"'?;)]|$))`)
+	// directInput matches the start of a line up to curl, if nothing between a here-document and curl can change the text.
+	directInput = lazy.MustCompile(`^[^|<]*$|(?:^|[\s(])cat\s+(?:-\s+)?<<[^|]*\|[^|]*$`)
+	readsInput  = lazy.MustCompile(`@-|@/dev/stdin|"\$\(cat\s*<<`)
+	writtenFile = lazy.MustCompile(`^\s*cat\s*(?:<<\S*\s*\S*?\s*)?>\s*["']?([^\s"'<>|]+)[^|]*$`)
+)
+
+// ClassifyScript looks for POST /connectors and PUT /connectors/NAME/config, the two requests that take a whole configuration.
+// PATCH (KIP-477, 3.8.0) and validation take a part.
+func ClassifyScript(text []byte) ScriptKind {
+	text, isUTF16 := confdoc.DecodeUTF16(text)
+	named := len(connectorClass.FindAllIndex(blankComments(text), -1))
+	if named == 0 {
+		return UnrelatedScript
+	}
+	if _, ok := extractConnectors(text); !ok || isUTF16 { // no shell runs UTF-16
+		return UnreadableScript
+	}
+	read := len(connectorsAmong(Load([]File{{Name: "script", Bytes: text}}, mm2.Version{}).Items))
+	if read < named || countSentConnectors(splitCommandLines(text)) < named {
+		return UnreadableScript
+	}
+	return SendingScript
+}
+
+// commandLine is a line of a script with its continuations, and with the here-document that it opens.
+type commandLine struct{ text, heredoc string }
+
+func splitCommandLines(script []byte) (commands []commandLine) {
+	script = splicedVariable.ReplaceAllFunc(blankComments(script), maskSplicedVariable)
+	script = curlBody.ReplaceAllFunc(script, func(body []byte) []byte { return bytes.ReplaceAll(body, []byte("\n"), []byte(" ")) })
+	lines := strings.Split(strings.NewReplacer("\\\r\n", " ", "\\\n", " ", "|\n", "| ").Replace(string(script)), "\n")
+	for i := 0; i < len(lines); i++ {
+		c := commandLine{text: lines[i]}
+		if m := heredocStart.FindStringSubmatch(c.text); m != nil && !strings.Contains(c.text, "<<<") {
+			rest := lines[i+1:]
+			end := slices.IndexFunc(rest, func(line string) bool { return strings.TrimSpace(line) == m[1] })
+			if end < 0 {
+				end = len(rest)
+			}
+			c.heredoc = strings.Join(rest[:end], "\n")
+			i += end + 1
+		}
+		commands = append(commands, c)
+	}
+	return commands
+}
+
+// request is one call of curl to the REST API of Connect.
+type request struct {
+	method, name, subresource string
+	arguments, body           string
+}
+
+func (r request) takesWholeConfig() bool {
+	return r.method == "POST" && r.name == "" || r.method == "PUT" && strings.TrimSuffix(r.subresource, "/") == "/config"
+}
+
+// requests returns the calls of curl in a line that have a visible path under /connectors.
+func (c commandLine) requests() (found []request) {
+	starts := curlCommand.FindAllStringSubmatchIndex(c.text, -1)
+	for i, at := range starts {
+		from, end := 0, len(c.text)
+		if i > 0 {
+			from = starts[i-1][0]
+		}
+		if i+1 < len(starts) {
+			end = starts[i+1][0]
+		}
+		before, call := c.text[from:at[0]], c.text[at[0]:end]
+		r := request{method: "POST", arguments: curlBody.ReplaceAllString(call, " ")}
+		path := connectorsPath.FindStringSubmatch(r.arguments)
+		if path == nil || printCommand.MatchString(before) {
+			continue
+		}
+		r.name, r.subresource = strings.Trim(path[1], `"')`), path[2]
+		if m := curlMethod.FindStringSubmatch(r.arguments); m != nil {
+			r.method = m[1]
+		}
+		if m := curlBody.FindStringSubmatch(call); m != nil {
+			r.body = m[1]
+		} else if i == 0 && directInput.MatchString(before) && readsInput.MatchString(r.arguments) {
+			r.body = c.heredoc
+		}
+		found = append(found, r)
+	}
+	return found
+}
+
+// countSentConnectors returns 0 if a script patches one of its own connectors, or deletes one and then creates others. Its
+// connectors then do not all run together as they are written.
+func countSentConnectors(commands []commandLine) (sent int) {
+	files := map[string]string{} // the here-documents that were saved, and that no command has touched since
+	created, isOneDeleted := map[string]bool{}, false
+	for _, c := range commands {
+		for _, r := range c.requests() {
+			for name, text := range files {
+				if strings.Contains(strings.NewReplacer(`"`, "", "'", "").Replace(r.arguments), "@"+name) {
+					r.body = text
+				}
+			}
+			if r.method == "PATCH" && created[r.name] {
+				return 0
+			}
+			isOneDeleted = isOneDeleted || r.method == "DELETE" && r.subresource == "" && created[r.name]
+			if !r.takesWholeConfig() || !connectorClass.MatchString(r.body) {
+				continue
+			}
+			if isOneDeleted {
+				return 0
+			}
+			if m := connectorName.FindStringSubmatch(r.body); m != nil {
+				r.name = cmp.Or(r.name, m[1])
+			}
+			created[r.name] = true
+			sent++
+		}
+		maps.DeleteFunc(files, func(name, _ string) bool { return strings.Contains(c.text, name) })
+		if m := writtenFile.FindStringSubmatch(c.text); m != nil && connectorClass.MatchString(c.heredoc) {
+			files[m[1]] = c.heredoc
+		}
+	}
+	return sent
+}

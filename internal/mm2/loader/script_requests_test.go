@@ -1,0 +1,64 @@
+package loader
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestClassifyScript(t *testing.T) {
+	const (
+		body   = "{\"name\": \"s\", \"config\": {\n\"connector.class\": \"MirrorSourceConnector\"}}"
+		create = "curl -X POST $URL/connectors -d 'BODY'\n"
+		remove = "curl -X DELETE \"$URL/connectors/s\"\n"
+		save   = "cat > s.json <<'EOF'\nBODY\nEOF\n"
+		send   = "curl -d @s.json c:8083/connectors\n"
+	)
+	for want, scripts := range map[ScriptKind][]string{
+		SendingScript: {
+			create,
+			remove + create + remove,
+			"curl -sXPUT --data 'BODY' \\\n  \"$URL/connectors/$NAME/config\" | jq .\n",
+			"echo creating; out=$(curl --json 'BODY' c:8083/connectors/)\n",
+			"curl -d @- c:8083/connectors <<EOF\nBODY\nEOF\n",
+			"cat <<EOF | curl -d @- c:8083/connectors\nBODY\nEOF\n",
+			save + send + "rm s.json\n",
+			"cat <<EOF > s.json\nBODY\nEOF\n" + send,
+		},
+		UnreadableScript: {
+			"curl -X PUT c:8083/connector-plugins/MirrorSourceConnector/config/validate -d 'BODY'\n",
+			"curl -X PATCH c:8083/connectors/s/config -d 'BODY'\n",
+			"curl -X POST $URL -d 'BODY'\n",
+			"echo " + create,
+			": <<'OLD'\n" + create + "OLD\n",
+			"cat <<EOF | sed s/a/b/ | curl -d @- c:8083/connectors\nBODY\nEOF\n",
+			"envsubst <<'EOF' | curl -d @- c:8083/connectors\nBODY\nEOF\n",
+			save,
+			save + "jq -s add base.json s.json | curl -d @- c:8083/connectors\n",
+			save + "sed -i s/a/b/ s.json\n" + send,
+			create + remove + create,
+			create + "curl -X PATCH $URL/connectors/s/config -d '{\"topics\": \"x\"}'\n",
+		},
+		UnrelatedScript: {remove, "curl c:8083/connectors/MirrorSourceConnector/status\n"},
+	} {
+		for _, script := range scripts {
+			if got := ClassifyScript([]byte("#!/bin/sh\n" + strings.ReplaceAll(script, "BODY", body))); got != want {
+				t.Errorf("got %d, want %d:\n%s", got, want, script)
+			}
+		}
+	}
+	utf16 := []byte{0xFF, 0xFE}
+	for _, c := range []byte(strings.ReplaceAll(create, "BODY", body)) {
+		utf16 = append(utf16, c, 0)
+	}
+	if got := ClassifyScript(utf16); got != UnreadableScript {
+		t.Errorf("UTF-16: got %d, want %d", got, UnreadableScript)
+	}
+}
+
+func TestPlaceholdersOfScripts(t *testing.T) {
+	for value, want := range map[string]string{"$((N-1))": "$((N-1))", "__TASKS__": "__TASKS__", "__consumer_offsets": "", "__.*": "", "A__B__": ""} {
+		if got := FindPlaceholder(value); got != want {
+			t.Errorf("%s: got %q, want %q", value, got, want)
+		}
+	}
+}
