@@ -22,6 +22,8 @@ type remedy struct {
 	// paraphrase is the start of text that says no more than the changes do, and alternative is the part that says what
 	// to do instead. Either may be empty.
 	paraphrase, alternative string
+	// note is a consequence of the changes that their trial does not show. It is printed before the text.
+	note string
 
 	isGuess bool // the user may have meant something else, so every effect on a running flow is told
 	// isInert is true if it only removes a key that neither Kafka nor any rule reads, which needs no trial.
@@ -107,6 +109,15 @@ func (r remedy) paraphraseInText() string {
 		return whole
 	}
 	return ""
+}
+
+// acceptanceAdvice says how to keep a deliberate setting without the finding. Connector JSON cannot hold a comment.
+func (s *setup) acceptanceAdvice(slug finding.Slug) string {
+	code := finding.LookupSlug(slug).Code
+	if s.isOnConnect() {
+		return fmt.Sprintf("If the setting is deliberate, suppress %s under `ignore` in .mm2doctor.yaml.", code)
+	}
+	return fmt.Sprintf("If the setting is deliberate, put the comment `# mm2doctor:ignore %s REASON` above its line.", code)
 }
 
 func (s *setup) upgradeFix() []remedy {

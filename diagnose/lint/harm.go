@@ -70,7 +70,7 @@ func (p ineffectiveKey) meantSetting() string {
 func (p ineffectiveKey) rank() (severity finding.Severity, lack string) {
 	key, flows := p.meantSetting(), p.setup.files.runningFlowsAt(p.at)
 	isOfIdleFlow := p.setup.isOfDisabledFlow(p.at.key) && !strings.Contains(p.at.key, "heartbeat") // a disabled flow can still emit heartbeats
-	if isOfIdleFlow || len(flows) > 0 && !slices.ContainsFunc(flows, p.wouldChange) {
+	if isOfIdleFlow || p.disablesIdleFlow() || len(flows) > 0 && !slices.ContainsFunc(flows, p.wouldChange) {
 		return finding.Info, ""
 	}
 	if lacksValue := func(f *flow) bool { return !f.runsWith(key, p.value) }; len(flows) == 0 || slices.ContainsFunc(flows, lacksValue) {
@@ -79,6 +79,12 @@ func (p ineffectiveKey) rank() (severity finding.Severity, lack string) {
 		}
 	}
 	return p.severity, ""
+}
+
+// disablesIdleFlow reports whether the line was meant to switch off a flow of mm2.properties that is off by default.
+func (p ineffectiveKey) disablesIdleFlow() bool {
+	isItsIdleFlow := func(f *flow) bool { return !f.Enabled && strings.HasPrefix(p.at.key, f.Name()+".") }
+	return p.similar == "enabled" && strings.EqualFold(p.value, "false") && slices.ContainsFunc(p.setup.flows, isItsIdleFlow)
 }
 
 // wouldChange reports whether an ignored line may make a difference to the flow if it took effect.

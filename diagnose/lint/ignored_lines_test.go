@@ -33,8 +33,11 @@ func TestIgnoredLineIsAWarningOnlyIfItWouldChangeSomething(t *testing.T) {
 
 		"west->east.topcs = x\nwest->east.enabled = false":               "6 info misspelt-key",
 		"west->east.emit.heartbeats = false\nwest->east.enabled = false": "6 warning misspelt-key",
-		"A->B.enabled = false": "6 info unknown-alias-in-flow",
-		"A->B.enabled = true":  "6 error unknown-alias-in-flow",
+		"west->east.enabeld = false":                                     "6 info misspelt-key",
+		"west->east.enabeld = false\nwest->east.topics = x":              "6 info misspelt-key",
+		"east->west.enabeld = false":                                     "6 error misspelt-key",
+		"A->B.enabled = false":                                           "6 info unknown-alias-in-flow",
+		"A->B.enabled = true":                                            "6 error unknown-alias-in-flow",
 
 		"internal.key.converter.schemas.enable = false": harmless,
 		"west.config.storage.partitions = 1":            harmless,
@@ -115,5 +118,30 @@ func TestIgnoredCheckpointSettingInFlowForRecords(t *testing.T) {
 	got := summarize(Run(files, Options{Purposes: mm2.DeclaredPurposes{"a->b": mm2.RecordsOnly}}))
 	if strings.Join(got, "; ") != "5 info wrong-prefix" {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestMistypedAliasOrFilterIsNotPutDownToOtherSoftware(t *testing.T) {
+	const (
+		harmless, unknown = "6 info unknown-key", "6 warning unknown-key"
+		policy            = "\nreplication.policy.class = com.example.Policy"
+	)
+	vendors := strings.NewReplacer("east", "confluent-prod", "west", "aws-dr").Replace(head)
+	for _, c := range []struct{ head, text, want string }{
+		{vendors, "aws.dr.security.protocol = SSL", "6 warning unknown-alias-in-flow"},
+		{vendors, "aws.securty.protocol = SSL", unknown},
+		{vendors, "aws.groups = billing\nmetric.reporters = com.example.Reporter", unknown},
+		{vendors, "confluent.metrics.reporter.bootstrap.servers = h:9092", harmless},
+		{head, "confluent.topics.exclude = pii", unknown},
+		{head, "confluent.consumer.isolation.level = read_committed", unknown},
+		{head, "aws.region = r", harmless},
+		{head, "prometheus.enabled = true", harmless},
+		{head, "east->west.topics.denylist = pii" + policy, unknown + "; 7 info custom-policy"},
+		{head, "east->west.topic.prefix = p" + policy, harmless + "; 7 info custom-policy"},
+		{head, "east->west.topics.denylist = pii\ntopic.filter.class = com.example.Filter", harmless},
+	} {
+		if got := strings.Join(check("f", c.head+c.text, mm2.Version{}), "; "); got != c.want {
+			t.Errorf("%s\n got %q, want %q", c.text, got, c.want)
+		}
 	}
 }

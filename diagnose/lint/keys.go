@@ -98,6 +98,8 @@ type keyContext struct {
 	prefix    string // the key's prefix as written, for suggestions
 	value     string
 	plugins   pluginScope
+	// startsLikeAlias is true if the key may have a mistyped alias, so that it must not be put down to other software.
+	startsLikeAlias bool
 	// siblings reports whether the same configuration sets a key. It may be nil.
 	siblings func(key string) bool
 	// likelyFlows returns the flows whose prefixes a fix may name. It is nil outside mm2.properties.
@@ -157,7 +159,7 @@ func (at keyContext) asWorkerKey(key string) string {
 // classifyUnknownKey looks for what was meant by a key that nothing reads. names lists the keys that are valid here.
 func classifyUnknownKey(key string, at keyContext, names func() []string) keyVerdict {
 	v := untypedKey(key)
-	if fault := harmlessUnknownFault(key, at.value); fault != noKeyFault {
+	if fault := harmlessUnknownFault(key, at.value); fault != noKeyFault && !(fault == foreignKey && at.startsLikeAlias) {
 		return v.withFault(fault)
 	}
 	if similar := suggestName(key, names()); similar != "" {
@@ -177,7 +179,7 @@ func classifyUnknownKey(key string, at keyContext, names func() []string) keyVer
 	if current := conf.CurrentKeyName(suggestName(key, oldNames())); current != "" {
 		return v.with(misspeltOldName, keyFacts{similar: current, replacement: current, scope: at.prefix})
 	}
-	if at.plugins.mayRead(key) {
+	if at.plugins.mayRead(key) && !at.startsLikeAlias && !hasSettingAfterVendor(key) {
 		return v.withFault(keyOfCustomClass)
 	}
 	return v.withFault(unknownKey)

@@ -35,13 +35,14 @@ func classifyEntry(s *setup, e confdoc.PropertyEntry) (keyVerdict, problem) {
 		at.prefix = alias + "."
 		return classifyWorkerKey(strings.TrimPrefix(e.Key, at.prefix), at), nil
 	}
-	if alias, rest, ok := cutLikelyAlias(e.Key); ok && !s.isOfPlugin(e.Key, alias) {
+	if alias, rest, ok := cutLikelyAlias(e.Key); ok && !s.isOfPlugin(e.Key, alias, aliases) {
 		if s.Deployment == nil { // "clusters" is missing or invalid, so the alias cannot be checked
 			return classifyWorkerKey(rest, at), nil
 		}
 		meant := s.withoutWordsBeforeAlias(e.Key)
 		return keyVerdict{}, unknownAlias{setup: s, at: s.entryLocation(e), alias: alias, listed: aliases, meant: meant}
 	}
+	at.startsLikeAlias = startsLikeAlias(e.Key, aliases)
 	return classifyDroppedKey(e.Key, at), nil
 }
 

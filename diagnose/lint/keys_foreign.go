@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -15,8 +16,10 @@ const (
 	noPlugin pluginScope = iota
 	// clientPlugin is a class of a client or worker, such as a metrics reporter. It has no say in what is replicated.
 	clientPlugin
-	// mirrorPlugin is a class that is given a connector's whole configuration, such as a replication policy or a filter.
+	// mirrorPlugin is a class that is given a connector's whole configuration, such as a replication policy.
 	mirrorPlugin
+	// filterPlugin is a mirrorPlugin that selects topics, groups or topic settings.
+	filterPlugin
 )
 
 // pluginScopeOf returns the scope of the class that a setting names.
@@ -25,6 +28,8 @@ func pluginScopeOf(key, value string) pluginScope {
 	switch {
 	case strings.HasSuffix(key, "connector.class"), !slices.ContainsFunc(mm2.SplitList(value), isCustom):
 		return noPlugin
+	case strings.HasSuffix(key, ".filter.class"):
+		return filterPlugin
 	case strings.HasSuffix(key, ".class") && !strings.Contains(key, "sasl.") && !strings.Contains(key, "config.providers."):
 		return mirrorPlugin
 	case strings.HasSuffix(key, ".class"), strings.HasSuffix(key, ".classes"), isWrittenAs(key, "metric.reporters"), isWrittenAs(key, "security.providers"):
@@ -35,8 +40,11 @@ func pluginScopeOf(key, value string) pluginScope {
 
 // mayRead reports whether a key that Kafka does not know can be meant for a class of this scope.
 func (s pluginScope) mayRead(key string) bool {
-	return s == mirrorPlugin || s == clientPlugin && !startsLikeMirrorSetting(key)
+	return s == filterPlugin || s == mirrorPlugin && !filterLikeKey.MatchString(key) || s == clientPlugin && !startsLikeMirrorSetting(key)
 }
+
+// filterLikeKey matches a key that starts like a filter setting. It leaves a key such as topic.prefix to a replication policy.
+var filterLikeKey = lazy.MustCompile(`^(?:topics|groups|config\.propert)|^(?:topic|group)\W.*(?:filter|list|clude)`)
 
 // startsLikeMirrorSetting reports whether a key has the first word of one of MirrorMaker 2's settings, in the singular or plural.
 func startsLikeMirrorSetting(key string) bool {
@@ -60,13 +68,38 @@ func isForeignKey(key string) bool {
 	if _, isKnown := conf.LookupKafkaKey(key); isKnown {
 		return false
 	}
-	return hasAnyPrefix(key, foreignPrefixes...) || strings.Contains(key, ".reporter.") || strings.Contains(key, ".interceptor.")
+	return hasAnyPrefix(key, foreignPrefixes...) && !hasSettingAfterVendor(key) || namesPluginKind(key)
+}
+
+func namesPluginKind(key string) bool {
+	return strings.Contains(key, ".reporter.") || strings.Contains(key, ".interceptor.")
+}
+
+// hasSettingAfterVendor reports whether a vendor's name stands before a setting of MirrorMaker 2 or its clients, as in aws.groups.
+// Clusters are often named after their vendors. Any software may have a key that ends in "enabled" or "name".
+func hasSettingAfterVendor(key string) bool {
+	_, rest, _ := strings.Cut(key, ".")
+	_, name, isOfClient := cutClient(rest)
+	_, isKnown := conf.LookupKafkaKey(name)
+	isSetting := isOfClient && isKnown || conf.IsMirrorConnectorKey(rest) && rest != "enabled" && rest != "name"
+	return isSetting && hasAnyPrefix(key, foreignPrefixes...)
+}
+
+// startsLikeAlias reports whether the first word of a key is that of a listed alias, or a misspelling of an alias.
+func startsLikeAlias(key string, aliases []string) bool {
+	firstWord := func(name string) string {
+		word, _, _ := strings.Cut(strings.NewReplacer("-", ".", "_", ".").Replace(name), ".")
+		return strings.ToLower(word)
+	}
+	prefix, _, hasPrefix := strings.Cut(key, ".")
+	hasSameWord := func(alias string) bool { return firstWord(alias) == firstWord(key) }
+	return hasPrefix && !namesPluginKind(key) && (slices.ContainsFunc(aliases, hasSameWord) || suggestName(prefix, aliases) != "")
 }
 
 // isOfPlugin reports whether a key that looks like the setting of an unlisted cluster is rather that of a plug-in's own client, as
 // confluent.metrics.reporter.bootstrap.servers is. Aliases seldom have several words.
-func (s *setup) isOfPlugin(key, alias string) bool {
-	hasListedAlias := s.Deployment != nil && s.withoutWordsBeforeAlias(key) != ""
+func (s *setup) isOfPlugin(key, alias string, listed []string) bool {
+	hasListedAlias := s.Deployment != nil && s.withoutWordsBeforeAlias(key) != "" || startsLikeAlias(key, listed)
 	return strings.Contains(alias, ".") && !hasListedAlias && (isForeignKey(key) || s.plugins != noPlugin && !startsLikeMirrorSetting(key))
 }
 

@@ -21,6 +21,8 @@ type draft struct {
 	observed       finding.NamedValues
 	bugs           []string
 	fixes          []remedy
+	// repeats is the slug of an error that makes this finding needless, if it is on the same line and advises the same change.
+	repeats finding.Slug
 	// effects are the findings that follow from this one, and were merged into it.
 	effects []finding.RelatedFinding
 	// parts are this finding and its effects as they were before the merge.

@@ -30,6 +30,14 @@ func (r *report) mergeConsequences() {
 			}
 		}
 	}
+	for _, d := range r.drafts {
+		key := d.key()
+		key.slug = d.repeats
+		if index, isReported := r.seen[key]; isReported && !isMerged[key] && d.isRepeatOf(r.drafts[index]) {
+			isMerged[d.key()] = true
+			r.drafts[index].addPart(d)
+		}
+	}
 	r.drafts = slices.DeleteFunc(r.drafts, func(d draft) bool { return isMerged[d.key()] })
 }
 
@@ -38,20 +46,29 @@ func (d draft) mayFollowFrom(cause draft) bool {
 	return d.severity == finding.Error && !isWrongItself && d.at != cause.at
 }
 
-func (r *report) mergeAsConsequence(cause *draft, effect draft) {
-	if len(cause.parts) == 0 {
-		cause.parts = []draft{*cause}
+func (d draft) isRepeatOf(other draft) bool {
+	return other.severity == finding.Error && slices.Equal(d.advisedChanges(), other.advisedChanges())
+}
+
+// addPart keeps a merged finding, so that it is still reported if d is suppressed.
+func (d *draft) addPart(effect draft) {
+	if len(d.parts) == 0 {
+		d.parts = []draft{*d}
 	}
-	cause.parts = append(cause.parts, effect)
-	code := finding.LookupSlug(effect.slug).Code
-	cause.effects = append(cause.effects, finding.RelatedFinding{
-		Code:     code.String(),
+	d.parts = append(d.parts, effect)
+	d.effects = append(d.effects, finding.RelatedFinding{
+		Code:     finding.LookupSlug(effect.slug).Code.String(),
 		Slug:     effect.slug,
 		Severity: effect.severity,
 		Subjects: []finding.Subject{effect.at.subject()},
 		Count:    1,
 		Cause:    effect.cause,
 	})
+}
+
+func (r *report) mergeAsConsequence(cause *draft, effect draft) {
+	cause.addPart(effect)
+	code := finding.LookupSlug(effect.slug).Code
 	if len(cause.effects) > 1 {
 		return
 	}

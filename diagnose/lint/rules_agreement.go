@@ -94,8 +94,11 @@ func (p disagreeingConnectors) describe() draft {
 		d.consequence = "Checkpoints refer to topics that do not exist on the target; from 3.1 on, the two connectors " +
 			"also use different internal topics."
 	}
-	d.cause = fmt.Sprintf(format, shortName(p.sourceValue), shortName(p.checkpointValue)) +
-		". MirrorMaker 2 does not check that the two connectors agree."
+	ofSource, ofCheckpoint := shortName(p.sourceValue), shortName(p.checkpointValue)
+	if ofSource == ofCheckpoint { // classes of the same name in different packages
+		ofSource, ofCheckpoint = p.sourceValue, p.checkpointValue
+	}
+	d.cause = fmt.Sprintf(format, ofSource, ofCheckpoint) + ". MirrorMaker 2 does not check that the two connectors agree."
 	return d
 }
 

@@ -32,10 +32,19 @@ func findFlowNotEnabled(f *flow) problems {
 		return nil
 	}
 	isAnotherEnabled := slices.ContainsFunc(s.flows, func(other *flow) bool { return other.Enabled })
-	if isAnotherEnabled && !f.hasActiveSettings() {
+	if isAnotherEnabled && (!f.hasActiveSettings() || f.hasMisspeltOffSwitch()) {
 		return nil
 	}
 	return problems{flowNotEnabled{flow: f, isAnotherEnabled: isAnotherEnabled}}
+}
+
+// hasMisspeltOffSwitch reports whether a flow of mm2.properties has a line such as b->a.enabeld = false.
+func (f *flow) hasMisspeltOffSwitch() bool {
+	prefix := f.Name() + "."
+	return slices.ContainsFunc(f.setup.props.EntriesWithPrefix(prefix), func(e confdoc.PropertyEntry) bool {
+		v := classifyConnectorKey(strings.TrimPrefix(e.Key, prefix), f.setup.contextFor(e, f.Name()))
+		return v.similar == "enabled" && strings.EqualFold(strings.TrimSpace(e.Value), "false")
+	})
 }
 
 func (s *setup) mentionsFlows() bool {
@@ -166,9 +175,14 @@ func findDisabledRefresh(f *flow) (found problems) {
 type disabledRefresh struct{ refresh setting }
 
 func (p disabledRefresh) describe() draft {
-	what := "groups"
-	if p.refresh.component == conf.SourceConnector {
+	what, fixes := "groups", p.refresh.changeFix("true")
+	if f := p.refresh.flow; p.refresh.component == conf.SourceConnector {
 		what = "topics and partitions"
+		for fix := &fixes[0]; fix != nil; fix = fix.fallback {
+			fix.note = fmt.Sprintf("MirrorMaker 2 will then create and replicate every matching topic that appears on %s.", f.Source)
+			fix.alternative = f.setup.acceptanceAdvice(slugs.RefreshDisabled)
+			fix.text = sentence(fix.text) + " " + fix.alternative
+		}
 	}
 	return draft{
 		slug:             slugs.RefreshDisabled,
@@ -177,7 +191,7 @@ func (p disabledRefresh) describe() draft {
 		flow:             p.refresh.flow.Name(),
 		cause:            fmt.Sprintf("%s is false: %s created after startup are not discovered until the next restart.", p.refresh.key, what),
 		consequence:      "Until a restart, what is created on the source does not reach the target.",
-		fixes:            p.refresh.changeFix("true"),
+		fixes:            fixes,
 		harmsOnlyOffsets: p.refresh.component == conf.CheckpointConnector,
 	}
 }

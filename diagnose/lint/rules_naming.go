@@ -170,7 +170,7 @@ func (p blankSeparator) describe() draft {
 	if p.keepsNames {
 		d.cause = "replication.policy.separator is empty. That is unnecessary, because your replication " +
 			"policy already keeps topic names unchanged."
-		d.fixes = p.separator.removeFix("Remove the line.")
+		d.fixes, d.repeats = p.separator.removeFix("Remove the line."), slugs.SeparatorMismatch
 	}
 	if p.isInInternalNames {
 		d.cause += " From version 3.1 on, internal topics get names such as mm2-offset-syncs" + f.Target + "internal."
@@ -218,7 +218,7 @@ func (p legacyPolicy) describe() draft {
 		flow:        p.policy.flow.Name(),
 		cause:       p.class + " predates Kafka's own identity policy; Strimzi images from 0.46 on no longer include the class.",
 		consequence: "After an upgrade the connectors fail.",
-		fixes:       p.policy.changeFix(mm2.IdentityPolicyClass),
+		fixes:       p.fixes(),
 	}
 	if p.class == mm2.AWSIdentityPolicyClass {
 		d.severity = finding.Info
@@ -227,6 +227,24 @@ func (p legacyPolicy) describe() draft {
 		d.consequence = "Without the jar the connectors fail."
 	}
 	return d
+}
+
+// fixes changes the class on all connectors of the flow that have it, because they must agree.
+func (p legacyPolicy) fixes() []remedy {
+	f := p.policy.flow
+	var changes []change
+	for _, component := range allConnectors {
+		class, policy := f.stringSetting(component, mm2.KeyPolicyClass)
+		if c := newValue(policy.location(), mm2.IdentityPolicyClass); f.HasComponent(component) && class == p.class && !slices.Contains(changes, c) {
+			changes = append(changes, c)
+		}
+	}
+	if len(changes) < 2 {
+		return p.policy.changeFix(mm2.IdentityPolicyClass)
+	}
+	fix := f.setup.plainFix(changes[0], "Set %s = %s on each connector of %s that has the old class.", mm2.KeyPolicyClass, mm2.IdentityPolicyClass, f.Name())
+	fix[0].changes = changes
+	return fix
 }
 
 type customPolicy struct {

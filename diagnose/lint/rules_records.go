@@ -61,8 +61,9 @@ func findTransforms(f *flow) (found problems) {
 		p := changingTransform{alias: alias}
 		p.class, p.typ = f.stringSetting(conf.SourceConnector, "transforms."+alias+".type")
 		p.effect = conf.EffectOfTransform(p.class)
-		if idle, isIdle := findIdleRouter(p.typ, alias); isIdle && !mayBeRenamed {
-			found = append(found, idle)
+		if ofRouter := checkRegexRouter(p.typ, alias, mayBeRenamed); ofRouter != nil {
+			_, renames := ofRouter.(router)
+			found, mayBeRenamed = append(found, ofRouter), mayBeRenamed || renames
 			continue
 		}
 		mayBeRenamed = mayBeRenamed || p.effect == conf.RenamesTopic || p.effect == conf.UnknownEffect

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -78,7 +79,7 @@ func findSuspectReplicationFactors(f *flow) (found problems) {
 		case r.IsDefault():
 			isHinted := hintsAtSmallCluster && (!isOnTarget || hintsAtTarget)
 			if isHinted && r.exceedsExplicitFactors() && !r.mayBeSetLater() {
-				found = append(found, highDefaultFactor{r})
+				found = append(found, highDefaultFactor{r, !isOnTarget && !f.hintsAtSizeOfSource()})
 			}
 		case r.hasNeedlessSingleReplica():
 			found = append(found, lowFactor{r, r.isSingleReplicaMinor(found)})
@@ -166,6 +167,28 @@ func (f *flow) lowersReplicationFactor() bool {
 		}
 		return factor.isGiven() && replicas >= 1 && replicas < usual
 	})
+}
+
+// hintsAtSizeOfSource reports whether the flow's low factors may describe the source too: a factor is set for that cluster, a flow
+// writes to it, or both clusters seem to be parts of one installation.
+func (f *flow) hintsAtSizeOfSource() bool {
+	s := f.setup
+	writesToSource := func(other *flow) bool {
+		return other.Target == f.Source && other.runs() && other.lowersReplicationFactor()
+	}
+	return s.highestFactorOn(f.Source) > 0 || slices.ContainsFunc(s.flows, writesToSource) ||
+		networkOf(s.bootstrapOf(f.Source)) == networkOf(s.bootstrapOf(f.Target))
+}
+
+// networkOf returns the domain of the first bootstrap server, or its IPv4 address without the last number. It is empty for a bare
+// host name, as in a compose file.
+func networkOf(servers string) string {
+	host, _, _ := strings.Cut(strings.TrimSpace(servers), ":")
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return host[:len(host)-len(strconv.Itoa(int(ip.As4()[3])))]
+	}
+	_, domain, _ := strings.Cut(host, ".")
+	return domain
 }
 
 func (f *flow) targetLooksLikeOneBroker() bool {
@@ -279,13 +302,16 @@ func (r replicationFactor) resizeFix(replicas int64) []remedy {
 const topicNotCreated = "With fewer brokers than that, the topic cannot be created: one ERROR is logged, " +
 	"and the topic is then either missing or auto-created with the broker's defaults."
 
-type highDefaultFactor struct{ replicationFactor }
+type highDefaultFactor struct {
+	replicationFactor
+	isOfOtherCluster bool // the low factors describe the target, and this topic is on the source
+}
 
 func (p highDefaultFactor) describe() draft {
 	fixes := p.addFix(fmt.Sprint(max(p.highestInFlow, p.addresses)))
 	fixes[0].text += fmt.Sprintf(" Do this only if %s has fewer than %d brokers; the configuration does not show "+
 		"how many it has.", p.cluster, p.replicas)
-	return draft{
+	d := draft{
 		slug:     slugs.ReplicationFactorDefault,
 		severity: finding.Warning,
 		at:       p.location(),
@@ -295,6 +321,14 @@ func (p highDefaultFactor) describe() draft {
 		consequence: topicNotCreated,
 		fixes:       fixes,
 	}
+	if p.isOfOtherCluster {
+		d.severity = finding.Info
+		d.cause = fmt.Sprintf("%s is not set and defaults to %d. The topic is on %s, and the lower factors in the configuration "+
+			"show only the size of %s.", p.key, p.replicas, p.cluster, p.flow.Target)
+		d.fixes = p.flow.setup.textOnlyFix("How many brokers does %s have? With %d or more, change nothing. With fewer, set %s to "+
+			"their number.", p.cluster, p.replicas, p.writtenKey())
+	}
+	return d
 }
 
 type defaultStorageFactors struct {

@@ -148,7 +148,7 @@ func TestStrimziResourceMistakes(t *testing.T) {
 			if c.name == "an empty separator that keeps names" {
 				// From 3.1 the two connectors use different offset-syncs topics. Before that, this policy did not use the separator in any
 				// name.
-				for v, want := range map[string]string{"3.0.0": "", "3.9.1": "23:9 error separator-mismatch; 23:9 warning blank-separator"} {
+				for v, want := range map[string]string{"3.0.0": "", "3.9.1": "23:9 error separator-mismatch"} {
 					var got []string
 					for _, f := range checkWithColumns("f", strings.Replace(text, "3.9.1", v, 1), mm2.Version{}) {
 						if !strings.Contains(f, "version-known-bugs") {

@@ -29,6 +29,9 @@ type trialResult struct {
 // fixOf tries a remedy, and returns it as a fix. Its text begins with a warning if it moves the state of a flow.
 func (t *trial) fixOf(r remedy) finding.Fix {
 	fix := finding.Fix{Mode: r.mode, Text: r.text, Parts: finding.FixTextParts{Caution: r.caution}}
+	if r.note != "" {
+		fix.AddCaution(r.note)
+	}
 	for _, condition := range r.conditions {
 		if condition != r.statedCondition {
 			fix.AddCaution(condition.Preface())
