@@ -178,29 +178,6 @@ func maskToASCII(text []byte) []byte {
 	})
 }
 
-var heredocStart = lazy.MustCompile(`<<-?[ \t]*["']?([A-Za-z_]\w*)["']?`)
-
-// extractHeredocs blanks all lines of a script except the bodies of its here-documents. Text without a here-document is returned as is.
-func extractHeredocs(text []byte) []byte {
-	lines := strings.Split(string(text), "\n")
-	out := make([]string, len(lines))
-	end, any := "", false
-	for i, s := range lines {
-		switch m := heredocStart.FindStringSubmatch(s); {
-		case end != "" && strings.TrimSpace(s) == end:
-			end = ""
-		case end != "":
-			out[i] = s
-		case m != nil:
-			end, any = m[1], true
-		}
-	}
-	if !any || end != "" { // an unterminated << is not a here-document
-		return text
-	}
-	return []byte(strings.Join(out, "\n"))
-}
-
 var shellCommand = lazy.MustCompile(`(?m)^\s*(?:#!|(?:exec|cat|echo|printf|export|set|cd|cp|mv|mkdir|chmod|sed|envsubst|sleep|if|then|fi|for|while|do|done)(?:\s|$))`)
 
 // unwrapScript returns the connectors that a shell script sends with curl, or its here-documents. It returns

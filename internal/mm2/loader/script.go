@@ -36,42 +36,21 @@ func extractConnectors(script []byte) (bodies []byte, ok bool) {
 			ok = true
 		}
 	}
-	lines := bytes.Split(bodies, []byte("\n"))
-	for first, body := range connectorHeredocs(script) {
-		copy(lines[first:], body)
+	out, lines := strings.Split(string(bodies), "\n"), strings.Split(string(script), "\n")
+	for _, h := range findHeredocs(lines) {
+		body := []byte(strings.Join(lines[h.first:h.end], "\n"))
+		if !h.isClosed || !mentionsMirrorConnector(body) || !bytes.HasPrefix(bytes.TrimSpace(body), []byte("{")) {
+			continue
+		}
+		for i, line := range lines[h.first:h.end] {
+			if !h.isLiteral {
+				line = string(expansion.ReplaceAllFunc([]byte(line), expand))
+			}
+			out[h.first+i] = line
+		}
 		ok = true
 	}
-	return bytes.Join(lines, []byte("\n")), ok
-}
-
-// connectorHeredocs returns the lines of each here-document with a connector's JSON, by the index of the first.
-func connectorHeredocs(script []byte) map[int][][]byte {
-	found := map[int][][]byte{}
-	first, end, isLiteral := 0, "", false
-	lines := bytes.Split(script, []byte("\n"))
-	for i, line := range lines {
-		if end == "" {
-			if m := heredocStart.FindStringSubmatch(string(line)); m != nil {
-				first, end, isLiteral = i+1, m[1], strings.ContainsAny(m[0], `"'`)
-			}
-			continue
-		}
-		if string(bytes.TrimSpace(line)) != end {
-			continue
-		}
-		end = ""
-		body := bytes.Join(lines[first:i], []byte("\n"))
-		if !mentionsMirrorConnector(body) || !bytes.HasPrefix(bytes.TrimSpace(body), []byte("{")) {
-			continue
-		}
-		for _, text := range lines[first:i] {
-			if !isLiteral {
-				text = expansion.ReplaceAllFunc(text, expand)
-			}
-			found[first] = append(found[first], text)
-		}
-	}
-	return found
+	return []byte(strings.Join(out, "\n")), ok
 }
 
 // maskSplicedVariable keeps the length of a match of splicedVariable, with spaces behind the JSON string where it can.

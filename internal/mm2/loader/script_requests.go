@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
@@ -63,16 +62,12 @@ func splitCommandLines(script []byte) (commands []commandLine) {
 	script = splicedVariable.ReplaceAllFunc(blankComments(script), maskSplicedVariable)
 	script = curlBody.ReplaceAllFunc(script, func(body []byte) []byte { return bytes.ReplaceAll(body, []byte("\n"), []byte(" ")) })
 	lines := strings.Split(strings.NewReplacer("\\\r\n", " ", "\\\n", " ", "|\n", "| ").Replace(string(script)), "\n")
+	heredocs := findHeredocs(lines)
 	for i := 0; i < len(lines); i++ {
 		c := commandLine{text: lines[i]}
-		if m := heredocStart.FindStringSubmatch(c.text); m != nil && !strings.Contains(c.text, "<<<") {
-			rest := lines[i+1:]
-			end := slices.IndexFunc(rest, func(line string) bool { return strings.TrimSpace(line) == m[1] })
-			if end < 0 {
-				end = len(rest)
-			}
-			c.heredoc = strings.Join(rest[:end], "\n")
-			i += end + 1
+		if len(heredocs) > 0 && heredocs[0].first == i+1 {
+			h := heredocs[0]
+			c.heredoc, i, heredocs = strings.Join(lines[h.first:h.end], "\n"), h.end, heredocs[1:]
 		}
 		commands = append(commands, c)
 	}

@@ -21,6 +21,8 @@ func TestClassifyScript(t *testing.T) {
 			"echo creating; out=$(curl --json 'BODY' c:8083/connectors/)\n",
 			"curl -d @- c:8083/connectors <<EOF\nBODY\nEOF\n",
 			"cat <<EOF | curl -d @- c:8083/connectors\nBODY\nEOF\n",
+			"read a <<< yes\ncurl -d @- c:8083/connectors <<EOF\nBODY\nEOF\n",
+			"curl -d @- c:8083/connectors <<\\EOF\nBODY\nEOF\n",
 			save + send + "rm s.json\n",
 			"cat <<EOF > s.json\nBODY\nEOF\n" + send,
 		},
