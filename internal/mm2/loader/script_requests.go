@@ -59,7 +59,7 @@ func ClassifyScript(text []byte) ScriptKind {
 type commandLine struct{ text, heredoc string }
 
 func splitCommandLines(script []byte) (commands []commandLine) {
-	script = splicedVariable.ReplaceAllFunc(blankComments(script), maskSplicedVariable)
+	script = expansionNumbers{}.maskSplicedVariables(blankComments(script))
 	script = curlBody.ReplaceAllFunc(script, func(body []byte) []byte { return bytes.ReplaceAll(body, []byte("\n"), []byte(" ")) })
 	lines := strings.Split(strings.NewReplacer("\\\r\n", " ", "\\\n", " ", "|\n", "| ").Replace(string(script)), "\n")
 	heredocs := findHeredocs(lines)
