@@ -3,6 +3,7 @@ package checkcmd
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -134,7 +135,7 @@ func TestAddingAScriptNeverChangesTheFindingsOfOtherFiles(t *testing.T) {
 						"source.cluster.bootstrap.servers": addresses[from], "target.cluster.bootstrap.servers": addresses[to],
 						"source.cluster.security.protocol": "SSL", "replication.policy.class": mm2.IdentityPolicyClass,
 					})
-					script += "curl -X PUT c:8083/connectors/c/config -d @- <<'EOF'\n" + string(body) + "\nEOF\n"
+					script += fmt.Sprintf("curl -X PUT c:8083/connectors/c%d/config -d @- <<'EOF'\n%s\nEOF\n", len(script), body)
 				}
 			}
 		}

@@ -28,7 +28,9 @@ var (
 	connectorName  = lazy.MustCompile(`"name"\s*:\s*"([^"]*)"`)
 	curlCommand    = lazy.MustCompile(`\bcurl\s`)
 	printCommand   = lazy.MustCompile(`(?:^|[;&|({])\s*(?:echo|printf|:)\s[^;&|(]*$`)
-	curlMethod     = lazy.MustCompile(`\s(?:-[a-zA-Z]*X|--request)[\s=]*["']?([^\s"']+)`)
+	// shortCircuit matches the start of a line up to a command that runs only after a test or a failure.
+	shortCircuit = lazy.MustCompile(`(?:\|\||(?:\]|\btest\s[^;&|]*)\s*&&)\s*$`)
+	curlMethod   = lazy.MustCompile(`\s(?:-[a-zA-Z]*X|--request)[\s=]*["']?([^\s"']+)`)
 	// connectorsPath has the connector's name in its first group, and the rest of the path in its second.
 	connectorsPath = lazy.MustCompile(`/connectors(?:/([^/\s?;]+)([^\s"'?;)]*)|/?(?:[\s"'?;)]|$))`)
 	// directInput matches the start of a line up to curl, if nothing between a here-document and curl can change the text.
@@ -78,6 +80,8 @@ func splitCommandLines(script []byte) (commands []commandLine) {
 type request struct {
 	method, name, subresource string
 	arguments, body           string
+	start                     int // its offset in the line
+	isConditional             bool
 }
 
 func (r request) takesWholeConfig() bool {
@@ -96,7 +100,7 @@ func (c commandLine) requests() (found []request) {
 			end = starts[i+1][0]
 		}
 		before, call := c.text[from:at[0]], c.text[at[0]:end]
-		r := request{method: "POST", arguments: curlBody.ReplaceAllString(call, " ")}
+		r := request{method: "POST", arguments: curlBody.ReplaceAllString(call, " "), start: at[0], isConditional: shortCircuit.MatchString(before)}
 		path := connectorsPath.FindStringSubmatch(r.arguments)
 		if path == nil || printCommand.MatchString(before) {
 			continue
@@ -115,12 +119,18 @@ func (c commandLine) requests() (found []request) {
 	return found
 }
 
-// countSentConnectors returns 0 if a script patches one of its own connectors, or deletes one and then creates others. Its
-// connectors then do not all run together as they are written.
+// countSentConnectors returns 0 if a script's connectors may not all run together as they are written. That is so if it sends
+// them from different branches, sends one name twice, patches one of them, or deletes one and then creates others.
 func countSentConnectors(commands []commandLine) (sent int) {
 	files := map[string]string{} // the here-documents that were saved, and that no command has touched since
-	created, isOneDeleted := map[string]bool{}, false
+	created, isOneDeleted, isOneConditional := map[string]bool{}, false, false
+	var sinceLastSend blockTracker
 	for _, c := range commands {
+		tracked := 0
+		trackUpTo := func(end int) {
+			sinceLastSend.read(curlBody.ReplaceAllString(c.text[tracked:end], " "))
+			tracked = end
+		}
 		for _, r := range c.requests() {
 			for name, text := range files {
 				if strings.Contains(strings.NewReplacer(`"`, "", "'", "").Replace(r.arguments), "@"+name) {
@@ -134,15 +144,19 @@ func countSentConnectors(commands []commandLine) (sent int) {
 			if !r.takesWholeConfig() || !connectorClass.MatchString(r.body) {
 				continue
 			}
-			if isOneDeleted {
-				return 0
-			}
 			if m := connectorName.FindStringSubmatch(r.body); m != nil {
 				r.name = cmp.Or(r.name, m[1])
 			}
-			created[r.name] = true
+			trackUpTo(r.start)
+			isOneConditional = isOneConditional || r.isConditional
+			isAlternative := sent > 0 && (isOneConditional || !sinceLastSend.isInSameBranch())
+			if isOneDeleted || isAlternative || r.name != "" && created[r.name] {
+				return 0
+			}
+			created[r.name], sinceLastSend = true, blockTracker{}
 			sent++
 		}
+		trackUpTo(len(c.text))
 		maps.DeleteFunc(files, func(name, _ string) bool { return strings.Contains(c.text, name) })
 		if m := writtenFile.FindStringSubmatch(c.text); m != nil && connectorClass.MatchString(c.heredoc) {
 			files[m[1]] = c.heredoc

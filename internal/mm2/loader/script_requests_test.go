@@ -9,6 +9,7 @@ func TestClassifyScript(t *testing.T) {
 	const (
 		body   = "{\"name\": \"s\", \"config\": {\n\"connector.class\": \"MirrorSourceConnector\"}}"
 		create = "curl -X POST $URL/connectors -d 'BODY'\n"
+		other  = "curl -X PUT $URL/connectors/t/config -d 'BODY'\n"
 		remove = "curl -X DELETE \"$URL/connectors/s\"\n"
 		save   = "cat > s.json <<'EOF'\nBODY\nEOF\n"
 		send   = "curl -d @s.json c:8083/connectors\n"
@@ -17,6 +18,10 @@ func TestClassifyScript(t *testing.T) {
 		SendingScript: {
 			create,
 			remove + create + remove,
+			create + other,
+			"if [ $1 ]; then\n" + create + other + "else\nexit 1\nfi\n",
+			create + "if [ $? != 0 ]; then exit 1; else echo fi; fi\nsleep 1 || { exit 1; }\n" + other,
+			"[ $1 ] && " + create,
 			"curl -sXPUT --data 'BODY' \\\n  \"$URL/connectors/$NAME/config\" | jq .\n",
 			"echo creating; out=$(curl --json 'BODY' c:8083/connectors/)\n",
 			"curl -d @- c:8083/connectors <<EOF\nBODY\nEOF\n",
@@ -38,6 +43,15 @@ func TestClassifyScript(t *testing.T) {
 			save + "jq -s add base.json s.json | curl -d @- c:8083/connectors\n",
 			save + "sed -i s/a/b/ s.json\n" + send,
 			create + remove + create,
+			create + create,
+			create + strings.Replace(other, "/t/", "/s/", 1),
+			"if [ $1 ]; then\n" + create + "else\n" + other + "fi\n",
+			"if [ $1 ]; then " + strings.TrimSpace(create) + "; elif [ $2 ]; then " + other + "fi\n",
+			"if [ $1 ]; then\n" + create + "fi\nif [ $2 ]; then\n" + other + "fi\n",
+			"case $1 in\na)\n" + create + ";;\nb)\n" + other + ";;\nesac\n",
+			"forth() {\n" + create + "}\nback() {\n" + other + "}\n",
+			"[ $1 = a ] && " + create + "[ $1 = b ] && " + other,
+			strings.TrimSpace(create) + " || " + other,
 			create + "curl -X PATCH $URL/connectors/s/config -d '{\"topics\": \"x\"}'\n",
 		},
 		UnrelatedScript: {remove, "curl c:8083/connectors/MirrorSourceConnector/status\n"},
