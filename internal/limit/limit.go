@@ -18,6 +18,8 @@ var (
 	// above 1.5 MiB.
 	Configuration = Size{16 << 20, "a configuration or pasted output",
 		"pass the MirrorMaker 2 configuration and each log as separate files, and only the end of long output (tail -n 100000)"}
+	// Script limits a script with connectors that check finds in a directory. A connector takes about 1 KiB.
+	Script          = Size{256 << 10, "a shell script in a directory", "split it, or keep its connectors in JSON files"}
 	Offsets         = Size{256 << 20, "a file of offsets", "split it by group"}
 	ConnectResponse = Size{64 << 20, "a response of a Connect worker", "check that --connect-url has the REST port"}
 )
@@ -50,6 +52,8 @@ const (
 	// Clusters limits the cluster aliases in one mm2.properties. MirrorMaker 2 makes a flow of every pair of clusters,
 	// so the work grows with the square of their number.
 	Clusters = 250
+	// ScriptConnectors limits the connectors in a script that check finds in a directory, because each is compared with the others.
+	ScriptConnectors = 100
 )
 
 func (s Size) String() string {

@@ -28,6 +28,11 @@ func readFoundScript(path string, warnings io.Writer) []loader.File {
 		return []loader.File{{Name: path, Bytes: b}}
 	case loader.UnreadableScript:
 		fmt.Fprintf(warnings, "skipped: %s: not all of its connectors can be read without running the script\n", path)
+	case loader.OversizedScript:
+		fmt.Fprintf(warnings, "skipped: %v\n", &limit.Error{Name: path, Limit: limit.Script})
+	case loader.CrowdedScript:
+		fmt.Fprintf(warnings, "skipped: %s: more than %d connectors, the limit for %s; %s\n",
+			path, limit.ScriptConnectors, limit.Script.Input, limit.Script.Advice)
 	}
 	return nil
 }

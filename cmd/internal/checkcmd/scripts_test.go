@@ -146,3 +146,32 @@ func TestAddingAScriptNeverChangesTheFindingsOfOtherFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestScriptAboveALimitIsSkipped(t *testing.T) {
+	const advice = ", the limit for a shell script in a directory; split it, or keep its connectors in JSON files\n"
+	send := func(connectors int) (script string) {
+		for i := range connectors {
+			script += fmt.Sprintf("curl -X PUT c/connectors/c%d/config -d '{\"connector.class\": \"MirrorSourceConnector\"}'\n", i)
+		}
+		return script
+	}
+	padded := func(script string, size int) string { return script + strings.Repeat("\n", size-len(script)) }
+	for name, c := range map[string]struct {
+		script, notice string
+		files          int
+	}{
+		"100 connectors":      {script: send(100), files: 1},
+		"101 connectors":      {script: send(101), notice: "skipped: s.sh: more than 100 connectors" + advice},
+		"256 KiB":             {script: padded(send(1), 256<<10), files: 1},
+		"one more byte":       {script: padded(send(1), 256<<10+1), notice: "skipped: s.sh: larger than 256 KiB" + advice},
+		"large and unrelated": {script: padded("echo", 1<<20)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			testfiles.ChdirWithFiles(t, map[string]string{"s.sh": c.script})
+			var notice strings.Builder
+			if files := readFoundScript("s.sh", &notice); len(files) != c.files || notice.String() != c.notice {
+				t.Errorf("got %d files and %q, want %d and %q", len(files), notice.String(), c.files, c.notice)
+			}
+		})
+	}
+}

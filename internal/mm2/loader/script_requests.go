@@ -3,11 +3,11 @@ package loader
 import (
 	"bytes"
 	"cmp"
-	"maps"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -21,6 +21,10 @@ const (
 	UnreadableScript
 	// SendingScript sends each of its connectors to Connect as a whole configuration, unchanged.
 	SendingScript
+	// OversizedScript mentions a connector, and is above limit.Script.
+	OversizedScript
+	// CrowdedScript has more connectors than limit.ScriptConnectors.
+	CrowdedScript
 )
 
 var (
@@ -36,16 +40,24 @@ var (
 	// directInput matches the start of a line up to curl, if nothing between a here-document and curl can change the text.
 	directInput = lazy.MustCompile(`^[^|<]*$|(?:^|[\s(])cat\s+(?:-\s+)?<<[^|]*\|[^|]*$`)
 	readsInput  = lazy.MustCompile(`@-|@/dev/stdin|"\$\(cat\s*<<`)
-	writtenFile = lazy.MustCompile(`^\s*cat\s*(?:<<\S*\s*\S*?\s*)?>\s*["']?([^\s"'<>|]+)[^|]*$`)
 )
 
 // ClassifyScript looks for POST /connectors and PUT /connectors/NAME/config, the two requests that take a whole configuration.
 // PATCH (KIP-477, 3.8.0) and validation take a part.
 func ClassifyScript(text []byte) ScriptKind {
 	text, isUTF16 := confdoc.DecodeUTF16(text)
+	if !mentionsMirrorConnector(text) || !bytes.Contains(text, []byte("connector.class")) {
+		return UnrelatedScript
+	}
+	if int64(len(text)) > limit.Script.Bytes {
+		return OversizedScript
+	}
 	named := len(connectorClass.FindAllIndex(blankComments(text), -1))
 	if named == 0 {
 		return UnrelatedScript
+	}
+	if named > limit.ScriptConnectors {
+		return CrowdedScript
 	}
 	if _, ok := extractConnectors(text); !ok || isUTF16 { // no shell runs UTF-16
 		return UnreadableScript
@@ -122,7 +134,7 @@ func (c commandLine) requests() (found []request) {
 // countSentConnectors returns 0 if a script's connectors may not all run together as they are written. That is so if it sends
 // them from different branches, sends one name twice, patches one of them, or deletes one and then creates others.
 func countSentConnectors(commands []commandLine) (sent int) {
-	files := map[string]string{} // the here-documents that were saved, and that no command has touched since
+	files := savedFiles{}
 	created, isOneDeleted, isOneConditional := map[string]bool{}, false, false
 	var sinceLastSend blockTracker
 	for _, c := range commands {
@@ -132,11 +144,7 @@ func countSentConnectors(commands []commandLine) (sent int) {
 			tracked = end
 		}
 		for _, r := range c.requests() {
-			for name, text := range files {
-				if strings.Contains(strings.NewReplacer(`"`, "", "'", "").Replace(r.arguments), "@"+name) {
-					r.body = text
-				}
-			}
+			r.body = cmp.Or(files.sentBy(r), r.body)
 			if r.method == "PATCH" && created[r.name] {
 				return 0
 			}
@@ -157,10 +165,7 @@ func countSentConnectors(commands []commandLine) (sent int) {
 			sent++
 		}
 		trackUpTo(len(c.text))
-		maps.DeleteFunc(files, func(name, _ string) bool { return strings.Contains(c.text, name) })
-		if m := writtenFile.FindStringSubmatch(c.text); m != nil && connectorClass.MatchString(c.heredoc) {
-			files[m[1]] = c.heredoc
-		}
+		files.update(c)
 	}
 	return sent
 }
