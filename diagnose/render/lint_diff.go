@@ -59,6 +59,9 @@ func (d *differ) changesOfFix(f *finding.Finding) (changes []lineChange) {
 	if f.Severity == finding.Info || len(f.Fixes) == 0 || f.Fixes[0].Parts.Paraphrase == "" || at.file == nil || len(at.file.Text) == 0 {
 		return nil
 	}
+	if at.file.IsExtract {
+		return nil
+	}
 	if d.parsedBytes += len(at.file.Text); d.parsedBytes > maxParsedBytes {
 		return nil
 	}

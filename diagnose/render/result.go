@@ -31,6 +31,8 @@ type ConfigFile struct {
 	Name string // the name by which findings refer to the file (finding.Subject.File)
 	Path string // relative to the working directory, with slashes; defaults to Name
 	Text []byte // file content; empty if it must not be shown
+	// IsExtract is true if Text has lines that differ from the file's. Nobody may replace a line with such a one, so no diff is shown.
+	IsExtract bool
 
 	cachedLines []string
 	secretLines finding.SecretLines

@@ -122,7 +122,10 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 	root := repositoryRoot(o.streams.Env)
 	for _, t := range texts {
 		text, _ := confdoc.DecodeUTF16(t.Bytes) // findings count lines and columns in the decoded text
-		r.Files = append(r.Files, render.ConfigFile{Name: t.Name, Path: output.RelativePath(root, t.Name), Text: text})
+		r.Files = append(r.Files, render.ConfigFile{
+			Name: t.Name, Path: output.RelativePath(root, t.Name),
+			Text: loader.WithoutShellCommands(text), IsExtract: loader.IsConnectorScript(text),
+		})
 	}
 	if s.Settings != nil {
 		r.ReferencedFiles = []render.ConfigFile{{Name: s.Settings.File, Path: output.RelativePath(root, s.Settings.File)}}

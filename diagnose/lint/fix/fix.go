@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 type File struct {
@@ -112,13 +113,27 @@ func findingKey(f *finding.Finding) string {
 	return fmt.Sprintf("%s\x00%s\x00%s\x00%s\x00%s", f.ID, f.Slug, f.Flow, f.Subject.File, f.Subject.Key)
 }
 
-// Diff returns unified diffs between the files in before and after. Context lines with secrets are omitted.
+// Diff returns unified diffs between the files in before and after. Context lines with secrets are omitted, and so are
+// the commands of a shell script.
 func Diff(before, after []File) string {
 	out := ""
 	for i, t := range before {
-		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, finding.SecretLineMatcher(t.Bytes))
+		isSecret, isCommand := finding.SecretLineMatcher(t.Bytes), commandMatcher(t.Bytes)
+		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, func(line string) bool { return isSecret(line) || isCommand(line) })
 	}
 	return out
+}
+
+// commandMatcher matches the lines of a shell script that are outside its configuration, and no line of any other file.
+func commandMatcher(text []byte) func(line string) bool {
+	commands := map[string]bool{}
+	shown := strings.Split(string(loader.WithoutShellCommands(text)), "\n")
+	for i, line := range strings.Split(string(text), "\n") {
+		if i >= len(shown) || line != shown[i] {
+			commands[strings.TrimSpace(line)] = true
+		}
+	}
+	return func(line string) bool { return commands[strings.TrimSpace(line)] }
 }
 
 // WithoutEditsOfSecrets returns a copy of found without the edits that change a line with a secret, and the findings

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
@@ -11,6 +12,7 @@ var (
 	// scriptStart tells commands from a manifest or a page that only contains one.
 	scriptStart = lazy.MustCompile(`^(?:#!|(?:\s*(?:#|\w+=|(?:set|echo|export|cd|sleep) ).*\n)*\s*(?:\$ )?curl\s)`)
 	commentLine = lazy.MustCompile(`(?m)^[ \t]*#.*`)
+	jsonString  = lazy.MustCompile(`"(?:[^"\\\n]|\\.)*"`)
 	curlBody    = lazy.MustCompile(`\s(?:-d|--data|--data-raw|--data-binary|--json)[\s\\=]*'(\s*\{[^']*\}\s*)'`)
 )
 
@@ -39,10 +41,45 @@ func extractConnectors(script []byte) (bodies []byte, ok bool) {
 		if !h.isLiteral {
 			body = numbers.maskHeredoc(body)
 		}
-		copy(out[h.first:], strings.Split(string(body), "\n"))
-		ok = true
+		if !hasTextOutsideObjects(body) {
+			copy(out[h.first:], strings.Split(string(body), "\n"))
+			ok = true
+		}
 	}
 	return []byte(strings.Join(out, "\n")), ok
+}
+
+// hasTextOutsideObjects tells JSON, which may have mistakes, from a here-document that runs on into commands because its
+// delimiter does not stand alone.
+func hasTextOutsideObjects(body []byte) bool {
+	depth := 0
+	for _, c := range []byte(jsonString.ReplaceAllString(string(body), `"`)) {
+		switch {
+		case c == '{':
+			depth++
+		case c == '}':
+			depth = max(depth-1, 0)
+		case depth == 0 && strings.IndexByte(", \t\r\n", c) < 0:
+			return true
+		}
+	}
+	return false
+}
+
+// IsConnectorScript reports whether b is a shell script from which Load takes connector JSON.
+func IsConnectorScript(b []byte) bool {
+	b, _ = confdoc.DecodeUTF16(b)
+	_, ok := extractConnectors(b)
+	return ok
+}
+
+// WithoutShellCommands returns what Load reads of a shell script, in its lines, with spaces for the rest. Only that may be
+// shown, because commands hold credentials in too many forms to be masked. It returns any other file as it is.
+func WithoutShellCommands(b []byte) []byte {
+	if confdoc.IsTerraform(b) {
+		return b
+	}
+	return unwrapScript(b)
 }
 
 func blankComments(script []byte) []byte { return commentLine.ReplaceAllFunc(script, blank) }
