@@ -256,21 +256,31 @@ func (o *checkOptions) readOne(name string) ([]loader.File, error) {
 	if err != nil {
 		return nil, input.ReadError(err, "specify a readable MirrorMaker 2 configuration")
 	}
+	if loader.HasOnlyUnreadableConnectors(b) {
+		return nil, &notConfigError{name: name, hasUnreadableConnector: true}
+	}
 	isOther := lint.IsParsableNonMM2File(b)
 	if o.SkipOthers {
 		isOther = !loader.MentionsMM2Config(b)
 	}
 	if isOther && !loader.IsConnectWorkerConfig(b) {
-		return nil, &notConfigError{name}
+		return nil, &notConfigError{name: name}
 	}
 	return []loader.File{{Name: name, Bytes: b}}, nil
 }
 
 // notConfigError means that a file is not a MirrorMaker 2 configuration. Such a file is skipped, because a pre-commit hook passes every
 // file with a matching name. The error is fatal only if no configuration was found at all.
-type notConfigError struct{ name string }
+type notConfigError struct {
+	name                   string
+	hasUnreadableConnector bool
+}
 
 func (e *notConfigError) Error() string {
+	if e.hasUnreadableConnector {
+		return e.name + ": its connector cannot be read without running the script; check reads JSON that is passed to curl -d " +
+			"in single quotes, that stands in a here-document (<<EOF), or that is in a file of its own"
+	}
 	return e.name + ": no MirrorMaker 2 configuration found (no clusters, no MirrorMaker 2 " +
 		"connector.class, " +
 		"no KafkaMirrorMaker2)"
@@ -297,7 +307,9 @@ func readConfigDir(root string, warnings io.Writer) ([]loader.File, error) {
 		if err != nil {
 			return nil, input.ReadError(err, "make it readable, or specify the files to check instead of the directory")
 		}
-		if loader.MentionsMM2Config(b) || loader.IsConnectWorkerConfig(b) {
+		if loader.HasOnlyUnreadableConnectors(b) { // a script without an extension
+			skipUnreadableScript(path, warnings)
+		} else if loader.MentionsMM2Config(b) || loader.IsConnectWorkerConfig(b) {
 			out = append(out, loader.File{Name: path, Bytes: b})
 		}
 	}

@@ -46,7 +46,7 @@ func TestNoOutputShowsAScriptOutsideItsConfiguration(t *testing.T) {
 		"properties":    {start + "cat > HIDDEN <<EOF\ntaks.max = 2\n" + testfiles.MinimalConfig + "EOF\nrun HIDDEN\n", "+tasks.max = 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			testfiles.ChdirWithFiles(t, map[string]string{"d/s.sh": c.script})
+			testfiles.ChdirWithFiles(t, map[string]string{"d/s.sh": c.script, "d/no-extension": c.script})
 			all := ""
 			for _, input := range []string{"d", "d/s.sh"} {
 				for _, flags := range runs {

@@ -27,7 +27,7 @@ func readFoundScript(path string, warnings io.Writer) []loader.File {
 	case loader.SendingScript:
 		return []loader.File{{Name: path, Bytes: b}}
 	case loader.UnreadableScript:
-		fmt.Fprintf(warnings, "skipped: %s: not all of its connectors can be read without running the script\n", path)
+		skipUnreadableScript(path, warnings)
 	case loader.OversizedScript:
 		fmt.Fprintf(warnings, "skipped: %v\n", &limit.Error{Name: path, Limit: limit.Script})
 	case loader.CrowdedScript:
@@ -35,6 +35,10 @@ func readFoundScript(path string, warnings io.Writer) []loader.File {
 			path, limit.ScriptConnectors, limit.Script.Input, limit.Script.Advice)
 	}
 	return nil
+}
+
+func skipUnreadableScript(path string, warnings io.Writer) {
+	fmt.Fprintf(warnings, "skipped: %s: not all of its connectors can be read without running the script\n", path)
 }
 
 // foundScripts returns the names of the scripts that come from a directory. A script that is an argument itself is checked

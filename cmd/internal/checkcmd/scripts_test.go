@@ -175,3 +175,19 @@ func TestScriptAboveALimitIsSkipped(t *testing.T) {
 		})
 	}
 }
+
+func TestNamedScriptWithAnUnreadableConnector(t *testing.T) {
+	const want = "s.sh: its connector cannot be read without running the script; check reads JSON that is passed to curl -d " +
+		"in single quotes, that stands in a here-document (<<EOF), or that is in a file of its own"
+	for name, script := range map[string]string{
+		"double quotes": `curl c/connectors -d "{\"connector.class\": \"MirrorSourceConnector\"}"`,
+		"variable":      "body='{\n  \"connector.class\": \"MirrorSourceConnector\",\n  \"a\": \"b\",\n  \"c\": \"d\"\n}'\ncurl -d \"$body\" c",
+	} {
+		t.Run(name, func(t *testing.T) {
+			testfiles.ChdirWithFiles(t, map[string]string{"s.sh": "#!/bin/sh\n" + script + "\n"})
+			if got := outputOf("s.sh"); got != want {
+				t.Errorf("got %s", got)
+			}
+		})
+	}
+}

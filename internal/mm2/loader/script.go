@@ -73,6 +73,17 @@ func IsConnectorScript(b []byte) bool {
 	return ok
 }
 
+// HasOnlyUnreadableConnectors reports whether b is a shell script that has a connector, but nothing that Load can take from it.
+func HasOnlyUnreadableConnectors(b []byte) bool {
+	b, _ = confdoc.DecodeUTF16(b)
+	if !mentionsMirrorConnector(b) || !scriptStart.Match(b) || !connectorClass.Match(blankComments(b)) || IsConnectorScript(b) {
+		return false
+	}
+	config := unwrapScript(b)
+	isMisread := bytes.Equal(config, b) || detectFormat(config) == confdoc.FormatJSON && !IsParsable(config)
+	return isMisread && detectFormat(config) != confdoc.FormatProperties || !MentionsMM2Config(b)
+}
+
 // WithoutShellCommands returns what Load reads of a shell script, in its lines, with spaces for the rest. Only that may be
 // shown, because commands hold credentials in too many forms to be masked. It returns any other file as it is.
 func WithoutShellCommands(b []byte) []byte {
