@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
@@ -85,7 +86,7 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		}
 		left := ""
 		for _, t := range r.Files {
-			left += describeLeft(t.Name, r.Remaining)
+			left += describeLeft(t, r.Remaining)
 		}
 		if left != "" && len(r.Fixed) == 0 {
 			left = "--fix changed nothing\n" + left
@@ -101,7 +102,7 @@ func describeLeftByDiff(r fix.ApplyResult, withheld []finding.Finding) (left str
 		return slices.ContainsFunc(withheld, func(w finding.Finding) bool { return w.Slug == f.Slug && w.Subject == f.Subject })
 	})
 	for _, t := range r.Files {
-		left += describeLeft(t.Name, remaining)
+		left += describeLeft(t, remaining)
 	}
 	switch {
 	case left != "" && len(r.Fixed) > 0:
@@ -113,14 +114,15 @@ func describeLeftByDiff(r fix.ApplyResult, withheld []finding.Finding) (left str
 }
 
 // describeLeft lists the lines of a file's warnings and errors that --fix has left, by reason. It returns "" if there are none.
-func describeLeft(file string, remaining []finding.Finding) string {
+func describeLeft(t fix.File, remaining []finding.Finding) string {
+	file, isScript := t.Name, loader.IsConnectorScript(t.Bytes)
 	count, lines := 0, map[fix.Reason][]string{}
 	for _, f := range remaining {
 		if f.Subject.File != file || f.Severity == finding.Info {
 			continue
 		}
 		count++
-		if reason, line := fix.WhyLeft(&f), strconv.Itoa(f.Subject.Line); !slices.Contains(lines[reason], line) {
+		if reason, line := fix.WhyLeft(&f, isScript), strconv.Itoa(f.Subject.Line); !slices.Contains(lines[reason], line) {
 			lines[reason] = append(lines[reason], line)
 		}
 	}

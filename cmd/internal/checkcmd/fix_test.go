@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
@@ -26,7 +27,7 @@ producer.linger.ms = 5
   lines 8, 9: the fix deletes a setting, which a plugin might read
 `
 	found := lint.Run([]loader.File{{Name: "f", Bytes: []byte(text)}}, lint.Options{})
-	if got := describeLeft("f", found); got != want {
+	if got := describeLeft(fix.File{Name: "f", Bytes: []byte(text)}, found); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }

@@ -191,3 +191,22 @@ func TestNamedScriptWithAnUnreadableConnector(t *testing.T) {
 		})
 	}
 }
+
+func TestFixLeavesTheConnectorsOfAScript(t *testing.T) {
+	const script = `#!/bin/sh
+curl c/connectors -d '{"connector.class": "MirrorSourceConnector", "source.cluster.alias": "a",
+  "source.cluster.bootstrap.servers": "a:9092", "target.cluster.bootstrap.servers": "b:9092",
+  "key.converter": "ByteArrayConverter", "value.converter": "ByteArrayConverter", "header.converter": "ByteArrayConverter",
+  "taks.max": "8"
+}'
+`
+	const want = "--fix changed nothing\ns.sh: left for you: 1\n  line 5: --fix does not edit the connectors in a shell script\n"
+	testfiles.ChdirWithFiles(t, map[string]string{"s.sh": script})
+	// A diff of a line would lack the parts of the command that share it.
+	if got := outputOf("s.sh", "--fix"); !strings.HasPrefix(got, want) || !strings.Contains(got, "Use tasks.max instead of taks.max.") {
+		t.Errorf("got\n%s", got)
+	}
+	if after, err := os.ReadFile("s.sh"); err != nil || string(after) != script {
+		t.Errorf("got %v and\n%s", err, after)
+	}
+}

@@ -14,6 +14,7 @@ const (
 	MayChangeFlow
 	IsUncertain // the edit is harmless, but may not be what was meant
 	RemovesSetting
+	IsInScript
 )
 
 func (r Reason) String() string {
@@ -22,11 +23,15 @@ func (r Reason) String() string {
 		MayChangeFlow:  "the fix could change what a running flow does",
 		IsUncertain:    "it is not certain what was meant",
 		RemovesSetting: "the fix deletes a setting, which a plugin might read",
+		IsInScript:     "--fix does not edit the connectors in a shell script",
 	}[r]
 }
 
 // WhyLeft returns the reason why ApplySafeFixes has left a finding.
-func WhyLeft(f *finding.Finding) Reason {
+func WhyLeft(f *finding.Finding, isInScript bool) Reason {
+	if isInScript {
+		return IsInScript
+	}
 	if len(f.Fixes) == 0 || len(f.Fixes[0].Steps) == 0 {
 		return NeedsDecision
 	}
