@@ -248,6 +248,8 @@ func FuzzRun(f *testing.F) {
 	for _, file := range pace.Sample(fixtures(f), 10) {
 		f.Add(file.Bytes)
 	}
+	f.Add([]byte("#!/bin/sh\ncurl c/connectors -d '" + connectorJSON("MirrorSourceConnector", `"topics": "'"${T:-x}"'"`) + "'\n" +
+		"curl c/connectors -d @- <<EOF\n" + connectorJSON("MirrorCheckpointConnector", `"tasks.max": "$(nproc)"`) + "\nEOF\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		start := time.Now()
 		for _, v := range []mm2.Version{{}, mm2.V(2, 6, 0), mm2.V(3, 9, 1)} {
