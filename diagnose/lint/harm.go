@@ -70,7 +70,8 @@ func (p ineffectiveKey) meantSetting() string {
 func (p ineffectiveKey) rank() (severity finding.Severity, lack string) {
 	key, flows := p.meantSetting(), p.setup.files.runningFlowsAt(p.at)
 	isOfIdleFlow := p.setup.isOfDisabledFlow(p.at.key) && !strings.Contains(p.at.key, "heartbeat") // a disabled flow can still emit heartbeats
-	if isOfIdleFlow || p.disablesIdleFlow() || len(flows) > 0 && !slices.ContainsFunc(flows, p.wouldChange) {
+	isOfIdleFlow = isOfIdleFlow || p.setup.disablesIdleFlow(p.at.key, p.similar, p.value)
+	if isOfIdleFlow || len(flows) > 0 && !slices.ContainsFunc(flows, p.wouldChange) {
 		return finding.Info, ""
 	}
 	if lacksValue := func(f *flow) bool { return !f.runsWith(key, p.value) }; len(flows) == 0 || slices.ContainsFunc(flows, lacksValue) {
@@ -81,10 +82,24 @@ func (p ineffectiveKey) rank() (severity finding.Severity, lack string) {
 	return p.severity, ""
 }
 
-// disablesIdleFlow reports whether the line was meant to switch off a flow of mm2.properties that is off by default.
-func (p ineffectiveKey) disablesIdleFlow() bool {
-	isItsIdleFlow := func(f *flow) bool { return !f.Enabled && strings.HasPrefix(p.at.key, f.Name()+".") }
-	return p.similar == "enabled" && strings.EqualFold(p.value, "false") && slices.ContainsFunc(p.setup.flows, isItsIdleFlow)
+// disablesIdleFlow reports whether an ignored line of mm2.properties was only meant to switch off a flow that does not run anyway.
+// written is the line's key, and meant is the setting that it was to change.
+func (s *setup) disablesIdleFlow(written, meant, value string) bool {
+	source, rest, isOfFlow := strings.Cut(written, "->")
+	if s.mode != mm2.ModeDedicated || !isOfFlow || meant != "enabled" || !strings.EqualFold(strings.TrimSpace(value), "false") {
+		return false
+	}
+	listed := s.listedAliases()
+	firstWord, _, _ := strings.Cut(rest, ".")
+	source, target := s.meantAlias(source, listed), s.meantAlias(cmp.Or(longestAliasPrefix(rest, listed), firstWord), listed)
+	if source == "" && target == "" { // a line from another file, whose flow is off unless all flows are switched on
+		_, hasSharedSwitch := s.props.Lookup("enabled")
+		return !hasSharedSwitch
+	}
+	mayBeMeant := func(f *flow) bool {
+		return cmp.Or(source, f.Source) == f.Source && cmp.Or(target, f.Target) == f.Target
+	}
+	return !slices.ContainsFunc(s.flows, func(f *flow) bool { return f.Enabled && mayBeMeant(f) })
 }
 
 // wouldChange reports whether an ignored line may make a difference to the flow if it took effect.

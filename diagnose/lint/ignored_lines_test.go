@@ -145,3 +145,19 @@ func TestMistypedAliasOrFilterIsNotPutDownToOtherSoftware(t *testing.T) {
 		}
 	}
 }
+
+func TestIgnoredSwitchIsAnErrorIfTheFlowThatWasMeantRuns(t *testing.T) {
+	for line, want := range map[string]string{
+		"A->b.enabled = false":                               "5:error",
+		"A->B.enabled = false":                               "5:error",
+		"a->bb.enabled = false":                              "5:error",
+		"B->a.enabled = false":                               "5:info",
+		"bb->a.enabled = false":                              "5:info",
+		"B->a.enabled = false\nenabled = true":               "5:error",
+		"x->y.enabled = false":                               "5:info",
+		"x->y.enabled = false\nenabled = true":               "5:error",
+		"a->c.enabled = false\nc.bootstrap.servers = c:9092": "5:info 6:warning",
+	} {
+		slugCase{name: line, file: oneFlow + line, slug: "unknown-alias-in-flow", want: want}.run(t)
+	}
+}

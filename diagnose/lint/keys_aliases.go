@@ -120,16 +120,13 @@ type unknownFlow struct {
 	likelyFlow, key string
 	isUnknownKey    bool
 	isTaken         bool // likelyFlow has its own line for key, which a renamed line would replace
-	// disablesIdleFlow is true if the line only switches a flow off, and flows are off by default.
-	disablesIdleFlow bool
+	value           string
 }
 
 func newUnknownFlow(s *setup, e confdoc.PropertyEntry, aliases []string) unknownFlow {
 	source, rest, _ := strings.Cut(e.Key, "->")
 	target, key, hasKey := strings.Cut(rest, ".")
-	p := unknownFlow{setup: s, at: s.entryLocation(e), source: source, target: target, listed: aliases, key: key}
-	_, hasSharedSwitch := s.props.Lookup("enabled")
-	p.disablesIdleFlow = key == "enabled" && strings.EqualFold(strings.TrimSpace(e.Value), "false") && !hasSharedSwitch
+	p := unknownFlow{setup: s, at: s.entryLocation(e), source: source, target: target, listed: aliases, key: key, value: e.Value}
 	if !slices.Contains(aliases, source) {
 		p.unlisted = append(p.unlisted, source)
 	}
@@ -153,7 +150,7 @@ func (p unknownFlow) describe() draft {
 		consequence: "The setting has no effect.",
 		fixes:       p.setup.textOnlyFix("Name two different clusters in the prefix, or remove the line."),
 	}
-	if p.disablesIdleFlow {
+	if p.setup.disablesIdleFlow(p.at.key, p.key, p.value) {
 		d.severity = finding.Info
 	} else if strings.HasSuffix(p.at.key, ".enabled") {
 		d.severity = finding.Error
@@ -207,6 +204,25 @@ func (p unknownFlow) respeltKey() string {
 		return ""
 	}
 	return key
+}
+
+// meantAlias returns the cluster that an alias in a key likely stands for, or "" if that is unknown. An alias with an address of
+// its own is another cluster, even if it resembles a listed one.
+func (s *setup) meantAlias(alias string, listed []string) string {
+	similar := listedLike(alias, listed)
+	if _, hasAddress := s.props.Lookup(alias + ".bootstrap.servers"); hasAddress && !strings.EqualFold(alias, similar) {
+		return alias
+	}
+	return similar
+}
+
+func (s *setup) listedAliases() (aliases []string) {
+	if s.Deployment != nil {
+		for _, c := range s.Clusters {
+			aliases = append(aliases, c.Alias)
+		}
+	}
+	return aliases
 }
 
 func listedLike(alias string, listed []string) string {

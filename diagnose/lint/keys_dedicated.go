@@ -13,12 +13,7 @@ import (
 // classifyEntry classifies a key of mm2.properties by its prefix: a flow, a cluster alias, or none. If the prefix has an
 // alias that is not listed in "clusters", it returns that problem instead.
 func classifyEntry(s *setup, e confdoc.PropertyEntry) (keyVerdict, problem) {
-	var aliases []string
-	if s.Deployment != nil {
-		for _, c := range s.Clusters {
-			aliases = append(aliases, c.Alias)
-		}
-	}
+	aliases := s.listedAliases()
 	if source, rest, ok := strings.Cut(e.Key, "->"); ok {
 		target := longestAliasPrefix(rest, aliases)
 		if slices.Contains(aliases, source) && target != "" && source != target {
