@@ -59,6 +59,12 @@ func TestIgnoredLineIsAWarningOnlyIfItWouldChangeSomething(t *testing.T) {
 		"heartbeats.topic.retention.ms = 1\n" + reporter:                     unknown,
 		"heartbeats.topic.retention.ms = 1\n" + handler:                      unknown,
 
+		"east.consumer.isolation = read_committed\n" + handler: unknown,
+		"enable.exactly.once = true\n" + handler:               unknown,
+		"isolation.levl = read_committed\n" + reporter:         unknown,
+		"isolaton.levl = read_committed\n" + reporter:          unknown,
+		"prod.eu.security.protocol = SSL\n" + reporter:         "6 warning unknown-alias-in-flow",
+
 		"west.security.protocol = SASL_SSL\nwest.sasl.mechanism = PLAIN": "6 info credentials-missing",
 	} {
 		if got := strings.Join(check("f", head+text, mm2.Version{}), "; "); got != want {

@@ -3,10 +3,12 @@ package lint
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // pluginScope says which keys the classes of a configuration that are not Kafka's own may read.
@@ -40,7 +42,37 @@ func pluginScopeOf(key, value string) pluginScope {
 
 // mayRead reports whether a key that Kafka does not know can be meant for a class of this scope.
 func (s pluginScope) mayRead(key string) bool {
-	return s == filterPlugin || s == mirrorPlugin && !filterLikeKey.MatchString(key) || s == clientPlugin && !startsLikeMirrorSetting(key)
+	if s == clientPlugin {
+		return !startsLikeMirrorSetting(key) && (clientPluginKind.MatchString(key) || !resemblesSetting(key))
+	}
+	return s == filterPlugin || s == mirrorPlugin && !filterLikeKey.MatchString(key)
+}
+
+// clientPluginKind matches a key with a word for a kind of client plug-in, which may have a Kafka client of its own.
+var clientPluginKind = lazy.MustCompile(`\b(?:metric|reporter|interceptor)s?\b`)
+
+// settingSubjects are the first words of the settings of Kafka and MirrorMaker 2, in the singular.
+var settingSubjects = sync.OnceValue(func() (words []string) {
+	for _, name := range slices.Concat(conf.KafkaKeyNames(), mm2Names()) {
+		word, _, _ := strings.Cut(normalizeKey(name), ".")
+		words = append(words, strings.TrimSuffix(word, "s"))
+	}
+	return sorted.Set(words)
+})
+
+// resemblesSetting reports whether any word of a key is like the first word of a setting, as in prod.security.protocol.
+func resemblesSetting(key string) bool {
+	const longWord = 6 // a shorter word resembles too many others
+	for word := range strings.SplitSeq(normalizeKey(key), ".") {
+		isLike := func(subject string) bool {
+			isClose := len(subject) >= longWord && (strings.HasPrefix(word, subject) || editDistance(word, subject, 1) <= 1)
+			return isClose || strings.TrimSuffix(word, "s") == subject
+		}
+		if slices.ContainsFunc(settingSubjects(), isLike) {
+			return true
+		}
+	}
+	return false
 }
 
 // filterLikeKey matches a key that starts like a filter setting. It leaves a key such as topic.prefix to a replication policy.
@@ -100,7 +132,7 @@ func startsLikeAlias(key string, aliases []string) bool {
 // confluent.metrics.reporter.bootstrap.servers is. Aliases seldom have several words.
 func (s *setup) isOfPlugin(key, alias string, listed []string) bool {
 	hasListedAlias := s.Deployment != nil && s.withoutWordsBeforeAlias(key) != "" || startsLikeAlias(key, listed)
-	return strings.Contains(alias, ".") && !hasListedAlias && (isForeignKey(key) || s.plugins != noPlugin && !startsLikeMirrorSetting(key))
+	return strings.Contains(alias, ".") && !hasListedAlias && (isForeignKey(key) || s.plugins.mayRead(key) && !startsLikeMirrorSetting(key))
 }
 
 // harmlessUnknownFault returns the fault of a key that asks nothing of MirrorMaker 2, or noKeyFault for any other.
