@@ -276,9 +276,16 @@ func (r replicationFactor) exceedsOthers() bool {
 	return r.highestOnCluster > 0 && r.highestOnCluster < r.replicas
 }
 
-func (r replicationFactor) describeBrokerCount() string {
-	return fmt.Sprintf("the bootstrap server list of %s has %s", r.cluster,
-		finding.CountWithNoun(int(r.addresses), "broker"))
+func (r replicationFactor) describeAddressCount() string {
+	if r.addresses == 1 {
+		return fmt.Sprintf("the bootstrap server list of %s has 1 address", r.cluster)
+	}
+	return fmt.Sprintf("the bootstrap server list of %s has %d addresses", r.cluster, r.addresses)
+}
+
+// onlyIfFewerBrokers is the condition of all advice to lower a factor: a bootstrap list need not name every broker.
+func onlyIfFewerBrokers(cluster string, replicas int64) string {
+	return fmt.Sprintf(" Do this only if %s has fewer than %d brokers; the configuration does not show how many it has.", cluster, replicas)
 }
 
 // resizeFix changes the factor only for its own flow, if its line applies to several clusters, and their sizes differ.
@@ -309,8 +316,7 @@ type highDefaultFactor struct {
 
 func (p highDefaultFactor) describe() draft {
 	fixes := p.addFix(fmt.Sprint(max(p.highestInFlow, p.addresses)))
-	fixes[0].text += fmt.Sprintf(" Do this only if %s has fewer than %d brokers; the configuration does not show "+
-		"how many it has.", p.cluster, p.replicas)
+	fixes[0].text += onlyIfFewerBrokers(p.cluster, p.replicas)
 	d := draft{
 		slug:     slugs.ReplicationFactorDefault,
 		severity: finding.Warning,
@@ -351,8 +357,8 @@ func (p defaultStorageFactors) describe() draft {
 	if f.setup.mode == mm2.ModeStrimzi {
 		place = "Under the config of the cluster " + f.Target
 	}
-	fix.text = fmt.Sprintf("%s, set each of these to 1: %s. Do this only if %s has fewer than "+
-		"3 brokers; the configuration does not show how many it has.", place, strings.Join(written, ", "), f.Target)
+	fix.text = fmt.Sprintf("%s, set each of these to 1: %s.", place, strings.Join(written, ", ")) +
+		onlyIfFewerBrokers(f.Target, mm2.RecommendedReplicationFactor)
 	return draft{
 		slug:     slugs.ReplicationFactorDefault,
 		severity: finding.Warning,
@@ -380,7 +386,7 @@ var consequenceOfLoss = map[topicRole]string{
 }
 
 func (p lowFactor) describe() draft {
-	severity, hint := finding.Warning, p.describeBrokerCount()
+	severity, hint := finding.Warning, p.describeAddressCount()
 	if p.isMinor {
 		severity = finding.Info
 	}
@@ -419,10 +425,14 @@ func (p lowFactor) fixes() []remedy {
 type highFactor struct{ replicationFactor }
 
 func (p highFactor) describe() draft {
-	severity, hint := finding.Warning, p.describeBrokerCount()
+	severity, hint := finding.Warning, p.describeAddressCount()
 	if p.exceedsOthers() {
 		hint += fmt.Sprintf(", and the other topics there have a replication factor of %d", p.highestOnCluster)
 		severity = warningIf(p.role != translationTopic)
+	}
+	fixes := p.resizeFix(p.addresses)
+	for fix := &fixes[0]; fix != nil; fix = fix.fallback {
+		fix.text = sentence(fix.text) + onlyIfFewerBrokers(p.cluster, p.replicas)
 	}
 	return draft{
 		slug:        slugs.ReplicationFactorTooHigh,
@@ -431,6 +441,6 @@ func (p highFactor) describe() draft {
 		flow:        p.flow.Name(),
 		cause:       fmt.Sprintf("%s is %d, but the topic is on %s, and %s.", p.key, p.replicas, p.cluster, hint),
 		consequence: topicNotCreated,
-		fixes:       p.resizeFix(p.addresses),
+		fixes:       fixes,
 	}
 }
