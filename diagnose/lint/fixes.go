@@ -120,8 +120,12 @@ func (s *setup) acceptanceAdvice(slug finding.Slug) string {
 	return fmt.Sprintf("If the setting is deliberate, put the comment `# mm2doctor:ignore %s REASON` above its line.", code)
 }
 
+// checkBeforeUpgrade ends all advice to upgrade, because a line that one release ignores can take effect in another.
+const checkBeforeUpgrade = " Before you upgrade, run `mm2doctor check` with `--upgrade-to` and the new version, because the same " +
+	"files can behave differently there."
+
 func (s *setup) upgradeFix() []remedy {
-	return s.textOnlyFix("Upgrade to %s or later.", mm2.RecommendedRelease)
+	return s.textOnlyFix("Upgrade to %s or later."+checkBeforeUpgrade, mm2.RecommendedRelease)
 }
 
 func (s *setup) changeValueFix(at location, value string) []remedy {

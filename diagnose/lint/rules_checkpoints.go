@@ -65,7 +65,7 @@ func (p missingCheckpointConnector) describe() draft {
 		d.cause = "Only the source connector of " + f.Name() + " was provided. Without a MirrorCheckpointConnector " + effect
 	}
 	if s.version.Lacks(mm2.GroupOffsetSync) {
-		d.fixes = s.textOnlyFix("Upgrade to %s or later, and add a %s for %s.", mm2.RecommendedRelease, connector, f.Name())
+		d.fixes = s.textOnlyFix("Upgrade to %s or later, and add a %s for %s."+checkBeforeUpgrade, mm2.RecommendedRelease, connector, f.Name())
 	}
 	return d
 }

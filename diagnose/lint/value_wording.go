@@ -171,14 +171,14 @@ var valueWordings = map[valueFault]valueWording{
 		severity: finding.Error,
 		cause: "IdentityReplicationPolicy was added in 3.0; MirrorMaker 2 {version} cannot find the class and " +
 			"does not start.",
-		advice: "Upgrade to 3.0 or later.",
+		advice: "Upgrade to 3.0 or later." + checkBeforeUpgrade,
 	},
 	oauthHandlerTooNew: {
 		slug:     slugs.VersionTooOldForKey,
 		severity: finding.Error,
 		cause: "Kafka includes an OAuth login handler from 3.1 on (KIP-768); MirrorMaker 2 {version} cannot find" +
 			" the class.",
-		advice: "Upgrade to {recommended} or later.",
+		advice: "Upgrade to {recommended} or later." + checkBeforeUpgrade,
 	},
 	movedOAuthClass: {
 		slug:     slugs.MalformedValue,
