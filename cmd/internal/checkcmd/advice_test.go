@@ -14,6 +14,7 @@ func TestFirstScreenShowsTheConditionsOfAdvice(t *testing.T) {
 		{"replication.factor = 6", "3.9.1", "list of b has 3 addresses. Fix - replication.factor = 6 + replication.factor = 3 " +
 			"Note Do this only if b has fewer than 6 brokers; the configuration does not show how many it has."},
 		{"topics = x", "2.8.0", "Fix Upgrade to 3.7.2 or later. Before you upgrade, run `mm2doctor check` with `--upgrade-to` and the new version"},
+		{"a.consumer.auto.offset.reset = latest", "3.9.1", "= earliest Note A partition without a stored offset is then replicated from its beginning."},
 	} {
 		t.Run(c.line, func(t *testing.T) {
 			testfiles.ChdirWithFiles(t, map[string]string{"f": head + c.line + "\n"})
