@@ -22,11 +22,11 @@ var effectOfAspect = [...]string{
 		"the same records twice.",
 	offsetSyncs: "this fix makes it stop using the existing offset syncs. A group then gets no checkpoint " +
 		"while its offset is below the first new offset sync.",
-	replicatedTopics: "this fix changes which topics are replicated.",
-	syncedGroups: "this fix changes which group offsets are translated and synced. Groups that are no " +
+	replicatedTopics: "this fix can change which topics are replicated.",
+	syncedGroups: "this fix can change which group offsets are translated and synced. Groups that are no " +
 		"longer selected keep stale offsets on the target. Newly selected groups can have their target offsets " +
 		"overwritten.",
-	syncedMetadata: "this fix changes which ACLs or topic settings are synced to the target.",
+	syncedMetadata: "this fix can change which ACLs or topic settings are synced to the target.",
 }
 
 // newPolicyRenames goes with advice in words to change the replication policy, which no trial sees.

@@ -44,7 +44,7 @@ func TestAdviceFitsTheFile(t *testing.T) {
 		{name: "a list that the flow has", file: oneFlow + "a->b.topics = orders\nb->c.topics = audit", slug: unknown,
 			want: "6:warning", text: "Add c to clusters"},
 		{name: "a list that would narrow the flow", file: oneFlow + "b->c.topics = audit", slug: unknown,
-			want: "5:warning", text: "changes which topics are replicated. If you meant a->b"},
+			want: "5:warning", text: "can change which topics are replicated. If you meant a->b"},
 		{name: "one replica", file: oneFlow + "replication.factor = 3\ncheckpoints.topic.replication.factor = 1",
 			slug: "replication-factor-low", want: "6:warning", text: "Existing topics keep their one replica"},
 		{name: "a trailing space", file: oneFlow + "emit.heartbeats.enabled = true ", slug: "trailing-whitespace",

@@ -15,6 +15,7 @@ func TestFirstScreenShowsTheConditionsOfAdvice(t *testing.T) {
 			"Note Do this only if b has fewer than 6 brokers; the configuration does not show how many it has."},
 		{"topics = x", "2.8.0", "Fix Upgrade to 3.7.2 or later. Before you upgrade, run `mm2doctor check` with `--upgrade-to` and the new version"},
 		{"a.consumer.auto.offset.reset = latest", "3.9.1", "= earliest Note A partition without a stored offset is then replicated from its beginning."},
+		{"topics.blacklist = x", "4.1.1", "this fix can change which topics are replicated."},
 	} {
 		t.Run(c.line, func(t *testing.T) {
 			testfiles.ChdirWithFiles(t, map[string]string{"f": head + c.line + "\n"})

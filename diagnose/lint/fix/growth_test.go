@@ -35,7 +35,7 @@ func TestWorkGrowsLinearlyWithFlows(t *testing.T) {
 			count := testing.AllocsPerRun(1, func() {
 				warnings = 0
 				for _, f := range lintWithEdits(texts) {
-					if len(f.Fixes) > 0 && strings.Contains(f.Fixes[0].Text, "changes which topics are replicated") {
+					if len(f.Fixes) > 0 && strings.Contains(f.Fixes[0].Text, "can change which topics are replicated") {
 						warnings++
 					}
 				}
