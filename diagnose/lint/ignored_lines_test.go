@@ -167,3 +167,15 @@ func TestIgnoredSwitchIsAnErrorIfTheFlowThatWasMeantRuns(t *testing.T) {
 		slugCase{name: line, file: oneFlow + line, slug: "unknown-alias-in-flow", want: want}.run(t)
 	}
 }
+
+func TestOverrideThatNoClientReadsIsNotMoved(t *testing.T) {
+	for _, prefix := range []string{"", "a->b."} {
+		for _, client := range []string{"producer", "consumer"} {
+			line := prefix + client + ".override.value.converter = org.apache.kafka.connect.json.JsonConverter"
+			text := "The Kafka " + client + " has no setting value.converter. Keep the line if a custom class reads it; otherwise remove it."
+			slugCase{name: line, file: oneFlow + line, slug: "unknown-key", want: "5:info", text: text}.run(t)
+		}
+	}
+	slugCase{file: oneFlow + "producer.override.speed = 1", slug: "unknown-key", want: "5:warning", text: "Remove the line"}.run(t)
+	slugCase{file: oneFlow + "producer.override.linger.ms = 1", slug: "wrong-prefix", want: "5:warning", text: "a->b.producer.override"}.run(t)
+}

@@ -55,6 +55,13 @@ func cutOverride(key string) (client clientKind, name string, ok bool) {
 	return client, name, isOfClient && isOverride
 }
 
+// isOfOtherComponent reports whether a known setting, such as value.converter, is none of this client, so that no prefix would
+// put it into effect there.
+func isOfOtherComponent(name string, client clientKind) bool {
+	k, isKnown := conf.LookupKafkaKey(name)
+	return isKnown && k.ReadBy&client.reads == 0
+}
+
 // cutSide splits a key that starts with source.cluster. or target.cluster.
 func cutSide(key string) (side, rest string, ok bool) {
 	for _, side := range []string{sourceSide, targetSide} {
@@ -102,7 +109,7 @@ func classifyPrefixedClientKey(key string, at keyContext) (keyVerdict, bool) {
 		return classifySideKey(rest, side, at), true
 	}
 	if client, name, ok := cutOverride(key); ok {
-		if client != consumerClient {
+		if client != consumerClient || isOfOtherComponent(name, client) {
 			return classifyClientKey(name, client, client.prefix+"override.", at), true
 		}
 		return untypedKey(key).withReplacement(consumerOverride, at.prefix+"source.consumer."+name), true

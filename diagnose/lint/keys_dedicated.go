@@ -213,13 +213,16 @@ func classifyDroppedClientKey(key string, at keyContext) (keyVerdict, bool) {
 			if isGroupMembershipKey(name) {
 				fault = groupKeyWithoutAlias
 			}
-			if k.ReadBy&client.reads == 0 && fault == clientKeyWithoutAlias {
+			if isOfOtherComponent(name, client) && fault == clientKeyWithoutAlias {
 				return classifyClientKey(name, client, client.prefix, at), true // no prefix would put it into effect
 			}
 			return typedKey(name, k.Type).with(fault, keyFacts{key: key, replacement: at.asClientKey(key, client, name)}), true
 		}
 	}
-	if _, _, ok := cutOverride(key); ok {
+	if client, name, ok := cutOverride(key); ok {
+		if v := classifyClientKey(name, client, client.prefix+"override.", at); v.fault == keyOfOtherClient || v.fault == unknownClientKey {
+			return v, true // no prefix would put it into effect
+		}
 		return untypedKey(key).withReplacement(overrideWithoutFlow, at.asConnectorKey(key)), true
 	}
 	if _, rest, ok := cutSide(key); ok {
