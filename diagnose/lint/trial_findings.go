@@ -119,9 +119,10 @@ func (d draft) reverses(earlier []change) bool {
 	return slices.ContainsFunc(d.advisedChanges(), func(c change) bool { return slices.ContainsFunc(earlier, c.reverses) })
 }
 
-// IsSafeEdit reports whether an edited file keeps its flows as they are, and has no new error.
+// IsSafeEdit reports whether an edited file keeps its flows as they are, and has no new error. No edit of a script's connectors is
+// safe, because their positions are those of an extract.
 func IsSafeEdit(original loader.File, edited []byte, o Options) bool {
-	if !keepsFlows(original, edited, o) {
+	if loader.IsConnectorScript(original.Bytes) || !keepsFlows(original, edited, o) {
 		return false
 	}
 	before := parseFiles([]loader.File{original}, o).runRules().drafts

@@ -42,7 +42,7 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 	}
 	changes := o.settingChanges(texts, r.Files)
 	if o.Diff {
-		d := fix.Diff(withRelativeNames(texts), withRelativeNames(r.Files))
+		d := fix.Diff(withRelativeNames(texts), withRelativeNames(r.Files), loader.WithoutShellCommands)
 		if d != "" && len(changes) > 0 { // the diff stays valid: patch and git apply ignore text before its header
 			d = "# Effective settings after this change, by flow:\n#   " + strings.Join(changes, "\n#   ") + "\n" + d
 		}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 type File struct {
@@ -114,20 +113,20 @@ func findingKey(f *finding.Finding) string {
 }
 
 // Diff returns unified diffs between the files in before and after. Context lines with secrets are omitted, and so are
-// the commands of a shell script.
-func Diff(before, after []File) string {
+// those that withoutCommands blanks, which are the commands of a shell script.
+func Diff(before, after []File, withoutCommands func([]byte) []byte) string {
 	out := ""
 	for i, t := range before {
-		isSecret, isCommand := finding.SecretLineMatcher(t.Bytes), commandMatcher(t.Bytes)
+		isSecret, isCommand := finding.SecretLineMatcher(t.Bytes), commandMatcher(t.Bytes, withoutCommands(t.Bytes))
 		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, func(line string) bool { return isSecret(line) || isCommand(line) })
 	}
 	return out
 }
 
 // commandMatcher matches the lines of a shell script that are outside its configuration, and no line of any other file.
-func commandMatcher(text []byte) func(line string) bool {
+func commandMatcher(text, configuration []byte) func(line string) bool {
 	commands := map[string]bool{}
-	shown := strings.Split(string(loader.WithoutShellCommands(text)), "\n")
+	shown := strings.Split(string(configuration), "\n")
 	for i, line := range strings.Split(string(text), "\n") {
 		if i >= len(shown) || line != shown[i] {
 			commands[strings.TrimSpace(line)] = true

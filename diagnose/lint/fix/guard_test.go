@@ -172,7 +172,7 @@ func TestFixKeepsStateOfAllLintFixtures(t *testing.T) {
 			before := File{name, []byte(text)}
 			r, err := ApplySafeFixes([]File{before}, lintWithEdits)
 			if err != nil || !maps.Equal(stateOfRunningFlows(before), stateOfRunningFlows(r.Files[0])) {
-				t.Errorf("%s: %v\n%s", name, err, Diff([]File{before}, r.Files))
+				t.Errorf("%s: %v\n%s", name, err, Diff([]File{before}, r.Files, loader.WithoutShellCommands))
 			}
 			fixed += len(r.Fixed)
 		}

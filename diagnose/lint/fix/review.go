@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // A Guard reports whether an edited file leaves its flows as they are, without a new error. Each fix was already tried
@@ -19,11 +18,10 @@ type fileReview struct {
 	properties *confdoc.Properties // nil for JSON and YAML
 	spent      int                 // counts towards maxVerifyBytes
 	accepted   []*finding.Fix
-	isScript   bool // its connectors are read from an extract, whose positions are not the file's
 }
 
 func newFileReview(file File, guard Guard) *fileReview {
-	r := &fileReview{File: file, guard: guard, isScript: loader.IsConnectorScript(file.Bytes)}
+	r := &fileReview{File: file, guard: guard}
 	if confdoc.DetectFormat(file.Bytes) == confdoc.FormatProperties {
 		r.properties, _ = confdoc.ParseProperties(file.Name, file.Bytes)
 	}
@@ -36,7 +34,7 @@ func (r *fileReview) review(f *finding.Finding, hasRivalRename bool) {
 	f.Fixes = slices.Clone(f.Fixes)
 	fix := &f.Fixes[0]
 	fix.AddCaution(fix.Trial.SideEffects)
-	if r.isScript || !fix.Trial.IsHarmless || len(r.accepted) == maxEdits || r.properties != nil && hasRivalRename {
+	if !fix.Trial.IsHarmless || len(r.accepted) == maxEdits || r.properties != nil && hasRivalRename {
 		return
 	}
 	if fix.Edits = r.editsFor(f); len(fix.Edits) > 0 {
