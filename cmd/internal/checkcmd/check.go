@@ -256,7 +256,7 @@ func (o *checkOptions) readOne(name string) ([]loader.File, error) {
 	if err != nil {
 		return nil, input.ReadError(err, "specify a readable MirrorMaker 2 configuration")
 	}
-	if loader.HasOnlyUnreadableConnectors(b) {
+	if loader.HasOnlyUnreadableConnectors(b, isScript(name)) {
 		return nil, &notConfigError{name: name, hasUnreadableConnector: true}
 	}
 	isOther := lint.IsParsableNonMM2File(b)
@@ -278,8 +278,8 @@ type notConfigError struct {
 
 func (e *notConfigError) Error() string {
 	if e.hasUnreadableConnector {
-		return e.name + ": its connector cannot be read without running the script; check reads JSON that is passed to curl -d " +
-			"in single quotes, that stands in a here-document (<<EOF), or that is in a file of its own"
+		return e.name + ": its connector cannot be read without running the script; in a script that begins with #!, " +
+			"check reads JSON that is passed to curl -d in single quotes, or that stands in a here-document (<<EOF)"
 	}
 	return e.name + ": no MirrorMaker 2 configuration found (no clusters, no MirrorMaker 2 " +
 		"connector.class, " +
@@ -307,7 +307,7 @@ func readConfigDir(root string, warnings io.Writer) ([]loader.File, error) {
 		if err != nil {
 			return nil, input.ReadError(err, "make it readable, or specify the files to check instead of the directory")
 		}
-		if loader.HasOnlyUnreadableConnectors(b) { // a script without an extension
+		if loader.HasOnlyUnreadableConnectors(b, false) { // a script without an extension
 			skipUnreadableScript(path, warnings)
 		} else if loader.MentionsMM2Config(b) || loader.IsConnectWorkerConfig(b) {
 			out = append(out, loader.File{Name: path, Bytes: b})

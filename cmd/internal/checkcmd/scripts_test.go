@@ -177,14 +177,15 @@ func TestScriptAboveALimitIsSkipped(t *testing.T) {
 }
 
 func TestNamedScriptWithAnUnreadableConnector(t *testing.T) {
-	const want = "s.sh: its connector cannot be read without running the script; check reads JSON that is passed to curl -d " +
-		"in single quotes, that stands in a here-document (<<EOF), or that is in a file of its own"
+	const want = "s.sh: its connector cannot be read without running the script; in a script that begins with #!, " +
+		"check reads JSON that is passed to curl -d in single quotes, or that stands in a here-document (<<EOF)"
 	for name, script := range map[string]string{
-		"double quotes": `curl c/connectors -d "{\"connector.class\": \"MirrorSourceConnector\"}"`,
-		"variable":      "body='{\n  \"connector.class\": \"MirrorSourceConnector\",\n  \"a\": \"b\",\n  \"c\": \"d\"\n}'\ncurl -d \"$body\" c",
+		"no shebang":    ". ./env\ncurl -u a:b c/connectors -d '{\n  \"connector.class\": \"MirrorSourceConnector\",\n  \"a\": \"b\"\n}'",
+		"double quotes": "#!/bin/sh\n" + `curl c/connectors -d "{\"connector.class\": \"MirrorSourceConnector\"}"`,
+		"variable":      "#!/bin/sh\nbody='{\n  \"connector.class\": \"MirrorSourceConnector\",\n  \"a\": \"b\",\n  \"c\": \"d\"\n}'\ncurl -d \"$body\" c",
 	} {
 		t.Run(name, func(t *testing.T) {
-			testfiles.ChdirWithFiles(t, map[string]string{"s.sh": "#!/bin/sh\n" + script + "\n"})
+			testfiles.ChdirWithFiles(t, map[string]string{"s.sh": script + "\n"})
 			if got := outputOf("s.sh"); got != want {
 				t.Errorf("got %s", got)
 			}

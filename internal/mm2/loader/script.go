@@ -74,9 +74,10 @@ func IsConnectorScript(b []byte) bool {
 }
 
 // HasOnlyUnreadableConnectors reports whether b is a shell script that has a connector, but nothing that Load can take from it.
-func HasOnlyUnreadableConnectors(b []byte) bool {
+// isNamedAsScript says that the file's extension shows a script, whatever its first lines are.
+func HasOnlyUnreadableConnectors(b []byte, isNamedAsScript bool) bool {
 	b, _ = confdoc.DecodeUTF16(b)
-	if !mentionsMirrorConnector(b) || !scriptStart.Match(b) || !connectorClass.Match(blankComments(b)) || IsConnectorScript(b) {
+	if !mentionsMirrorConnector(b) || !isNamedAsScript && !scriptStart.Match(b) || !connectorClass.Match(blankComments(b)) || IsConnectorScript(b) {
 		return false
 	}
 	config := unwrapScript(b)

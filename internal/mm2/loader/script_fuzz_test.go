@@ -22,7 +22,7 @@ func FuzzScript(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, script []byte) {
 		connectors := connectorsAmong(Load([]File{{Name: "s.sh", Bytes: script}}, mm2.Version{}).Items)
-		if ClassifyScript(script) == SendingScript && (len(connectors) == 0 || HasOnlyUnreadableConnectors(script)) {
+		if ClassifyScript(script) == SendingScript && (len(connectors) == 0 || HasOnlyUnreadableConnectors(script, true)) {
 			t.Error("the script sends connectors, but none was read")
 		}
 		if got, want := bytes.Count(WithoutShellCommands(script), []byte("\n")), bytes.Count(script, []byte("\n")); got != want {
