@@ -59,6 +59,12 @@ func TestIgnoredLineIsAWarningOnlyIfItWouldChangeSomething(t *testing.T) {
 		"heartbeats.topic.retention.ms = 1\n" + reporter:                     unknown,
 		"heartbeats.topic.retention.ms = 1\n" + handler:                      unknown,
 
+		"east.consumer.isolation = read_committed\n" + handler: unknown,
+		"enable.exactly.once = true\n" + handler:               unknown,
+		"isolation.levl = read_committed\n" + reporter:         unknown,
+		"isolaton.levl = read_committed\n" + reporter:          unknown,
+		"prod.eu.security.protocol = SSL\n" + reporter:         "6 warning unknown-alias-in-flow",
+
 		"west.security.protocol = SASL_SSL\nwest.sasl.mechanism = PLAIN": "6 info credentials-missing",
 	} {
 		if got := strings.Join(check("f", head+text, mm2.Version{}), "; "); got != want {
@@ -144,4 +150,32 @@ func TestMistypedAliasOrFilterIsNotPutDownToOtherSoftware(t *testing.T) {
 			t.Errorf("%s\n got %q, want %q", c.text, got, c.want)
 		}
 	}
+}
+
+func TestIgnoredSwitchIsAnErrorIfTheFlowThatWasMeantRuns(t *testing.T) {
+	for line, want := range map[string]string{
+		"A->b.enabled = false":                               "5:error",
+		"A->B.enabled = false":                               "5:error",
+		"a->bb.enabled = false":                              "5:error",
+		"B->a.enabled = false":                               "5:info",
+		"bb->a.enabled = false":                              "5:info",
+		"B->a.enabled = false\nenabled = true":               "5:error",
+		"x->y.enabled = false":                               "5:info",
+		"x->y.enabled = false\nenabled = true":               "5:error",
+		"a->c.enabled = false\nc.bootstrap.servers = c:9092": "5:info 6:warning",
+	} {
+		slugCase{name: line, file: oneFlow + line, slug: "unknown-alias-in-flow", want: want}.run(t)
+	}
+}
+
+func TestOverrideThatNoClientReadsIsNotMoved(t *testing.T) {
+	for _, prefix := range []string{"", "a->b."} {
+		for _, client := range []string{"producer", "consumer"} {
+			line := prefix + client + ".override.value.converter = org.apache.kafka.connect.json.JsonConverter"
+			text := "The Kafka " + client + " has no setting value.converter. Keep the line if a custom class reads it; otherwise remove it."
+			slugCase{name: line, file: oneFlow + line, slug: "unknown-key", want: "5:info", text: text}.run(t)
+		}
+	}
+	slugCase{file: oneFlow + "producer.override.speed = 1", slug: "unknown-key", want: "5:warning", text: "Remove the line"}.run(t)
+	slugCase{file: oneFlow + "producer.override.linger.ms = 1", slug: "wrong-prefix", want: "5:warning", text: "a->b.producer.override"}.run(t)
 }

@@ -3,6 +3,7 @@ package checkcmd
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -134,7 +135,7 @@ func TestAddingAScriptNeverChangesTheFindingsOfOtherFiles(t *testing.T) {
 						"source.cluster.bootstrap.servers": addresses[from], "target.cluster.bootstrap.servers": addresses[to],
 						"source.cluster.security.protocol": "SSL", "replication.policy.class": mm2.IdentityPolicyClass,
 					})
-					script += "curl -X PUT c:8083/connectors/c/config -d @- <<'EOF'\n" + string(body) + "\nEOF\n"
+					script += fmt.Sprintf("curl -X PUT c:8083/connectors/c%d/config -d @- <<'EOF'\n%s\nEOF\n", len(script), body)
 				}
 			}
 		}
@@ -143,5 +144,70 @@ func TestAddingAScriptNeverChangesTheFindingsOfOtherFiles(t *testing.T) {
 		if after, own := findingsOutside(t, dir, "a.sh"); own == 0 || !reflect.DeepEqual(before, after) {
 			t.Errorf("%s: %d findings in the script\nbefore: %v\n after: %v", fixture, own, before, after)
 		}
+	}
+}
+
+func TestScriptAboveALimitIsSkipped(t *testing.T) {
+	const advice = ", the limit for a shell script in a directory; split it, or keep its connectors in JSON files\n"
+	send := func(connectors int) (script string) {
+		for i := range connectors {
+			script += fmt.Sprintf("curl -X PUT c/connectors/c%d/config -d '{\"connector.class\": \"MirrorSourceConnector\"}'\n", i)
+		}
+		return script
+	}
+	padded := func(script string, size int) string { return script + strings.Repeat("\n", size-len(script)) }
+	for name, c := range map[string]struct {
+		script, notice string
+		files          int
+	}{
+		"100 connectors":      {script: send(100), files: 1},
+		"101 connectors":      {script: send(101), notice: "skipped: s.sh: more than 100 connectors" + advice},
+		"256 KiB":             {script: padded(send(1), 256<<10), files: 1},
+		"one more byte":       {script: padded(send(1), 256<<10+1), notice: "skipped: s.sh: larger than 256 KiB" + advice},
+		"large and unrelated": {script: padded("echo", 1<<20)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			testfiles.ChdirWithFiles(t, map[string]string{"s.sh": c.script})
+			var notice strings.Builder
+			if files := readFoundScript("s.sh", &notice); len(files) != c.files || notice.String() != c.notice {
+				t.Errorf("got %d files and %q, want %d and %q", len(files), notice.String(), c.files, c.notice)
+			}
+		})
+	}
+}
+
+func TestNamedScriptWithAnUnreadableConnector(t *testing.T) {
+	const want = "s.sh: its connector cannot be read without running the script; in a script that begins with #!, " +
+		"check reads JSON that is passed to curl -d in single quotes, or that stands in a here-document (<<EOF)"
+	for name, script := range map[string]string{
+		"no shebang":    ". ./env\ncurl -u a:b c/connectors -d '{\n  \"connector.class\": \"MirrorSourceConnector\",\n  \"a\": \"b\"\n}'",
+		"double quotes": "#!/bin/sh\n" + `curl c/connectors -d "{\"connector.class\": \"MirrorSourceConnector\"}"`,
+		"variable":      "#!/bin/sh\nbody='{\n  \"connector.class\": \"MirrorSourceConnector\",\n  \"a\": \"b\",\n  \"c\": \"d\"\n}'\ncurl -d \"$body\" c",
+	} {
+		t.Run(name, func(t *testing.T) {
+			testfiles.ChdirWithFiles(t, map[string]string{"s.sh": script + "\n"})
+			if got := outputOf("s.sh"); got != want {
+				t.Errorf("got %s", got)
+			}
+		})
+	}
+}
+
+func TestFixLeavesTheConnectorsOfAScript(t *testing.T) {
+	const script = `#!/bin/sh
+curl c/connectors -d '{"connector.class": "MirrorSourceConnector", "source.cluster.alias": "a",
+  "source.cluster.bootstrap.servers": "a:9092", "target.cluster.bootstrap.servers": "b:9092",
+  "key.converter": "ByteArrayConverter", "value.converter": "ByteArrayConverter", "header.converter": "ByteArrayConverter",
+  "taks.max": "8"
+}'
+`
+	const want = "--fix changed nothing\ns.sh: left for you: 1\n  line 5: --fix does not edit the connectors in a shell script\n"
+	testfiles.ChdirWithFiles(t, map[string]string{"s.sh": script})
+	// A diff of a line would lack the parts of the command that share it.
+	if got := outputOf("s.sh", "--fix"); !strings.HasPrefix(got, want) || !strings.Contains(got, "Use tasks.max instead of taks.max.") {
+		t.Errorf("got\n%s", got)
+	}
+	if after, err := os.ReadFile("s.sh"); err != nil || string(after) != script {
+		t.Errorf("got %v and\n%s", err, after)
 	}
 }

@@ -2,9 +2,9 @@ package loader
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
@@ -12,13 +12,8 @@ var (
 	// scriptStart tells commands from a manifest or a page that only contains one.
 	scriptStart = lazy.MustCompile(`^(?:#!|(?:\s*(?:#|\w+=|(?:set|echo|export|cd|sleep) ).*\n)*\s*(?:\$ )?curl\s)`)
 	commentLine = lazy.MustCompile(`(?m)^[ \t]*#.*`)
-	// splicedVariable interrupts a string in single quotes, as in '{"topics": "'"$TOPICS"'"}'. The second group is the
-	// rest of the JSON string, if no other variable follows in it.
-	splicedVariable = lazy.MustCompile(`('"?(?:\$\w+|\$\{[^{}'\n]*\}|\$\(\([^'\n]*?\)\)|\$\([^()'\n]*\))"?')([^"'\n]*")?`)
-	curlBody        = lazy.MustCompile(`\s(?:-d|--data|--data-raw|--data-binary|--json)[\s\\=]*'(\s*\{[^']*\}\s*)'`)
-	// expansion matches what the shell replaces in a here-document: an escaped character, a variable or a command.
-	expansion = lazy.MustCompile("\\\\[$`\\\\]|\\$\\w+|\\$\\{[^{}]*\\}|\\$\\([^()]*\\)|`[^`]*`")
-	nonWord   = lazy.MustCompile(`\W`)
+	jsonString  = lazy.MustCompile(`"(?:[^"\\\n]|\\.)*"`)
+	curlBody    = lazy.MustCompile(`\s(?:-d|--data|--data-raw|--data-binary|--json)[\s\\=]*'(\s*\{[^']*\}\s*)'`)
 )
 
 // extractConnectors blanks all of a script but the connectors' JSON that it gives to curl in single quotes, or has in
@@ -28,7 +23,8 @@ func extractConnectors(script []byte) (bodies []byte, ok bool) {
 		return nil, false
 	}
 	script = blankComments(script)
-	quoted := splicedVariable.ReplaceAllFunc(script, maskSplicedVariable)
+	numbers := expansionNumbers{}
+	quoted := numbers.maskSplicedVariables(script)
 	bodies = blank(quoted)
 	for _, at := range curlBody.FindAllStringSubmatchIndex(string(quoted), -1) {
 		if body := quoted[at[2]:at[3]]; mentionsMirrorConnector(body) {
@@ -36,66 +32,66 @@ func extractConnectors(script []byte) (bodies []byte, ok bool) {
 			ok = true
 		}
 	}
-	lines := bytes.Split(bodies, []byte("\n"))
-	for first, body := range connectorHeredocs(script) {
-		copy(lines[first:], body)
-		ok = true
-	}
-	return bytes.Join(lines, []byte("\n")), ok
-}
-
-// connectorHeredocs returns the lines of each here-document with a connector's JSON, by the index of the first.
-func connectorHeredocs(script []byte) map[int][][]byte {
-	found := map[int][][]byte{}
-	first, end, isLiteral := 0, "", false
-	lines := bytes.Split(script, []byte("\n"))
-	for i, line := range lines {
-		if end == "" {
-			if m := heredocStart.FindStringSubmatch(string(line)); m != nil {
-				first, end, isLiteral = i+1, m[1], strings.ContainsAny(m[0], `"'`)
-			}
+	out, lines := strings.Split(string(bodies), "\n"), strings.Split(string(script), "\n")
+	for _, h := range findHeredocs(lines) {
+		body := []byte(strings.Join(lines[h.first:h.end], "\n"))
+		if !h.isClosed || !mentionsMirrorConnector(body) || !bytes.HasPrefix(bytes.TrimSpace(body), []byte("{")) {
 			continue
 		}
-		if string(bytes.TrimSpace(line)) != end {
-			continue
+		if !h.isLiteral {
+			body = numbers.maskHeredoc(body)
 		}
-		end = ""
-		body := bytes.Join(lines[first:i], []byte("\n"))
-		if !mentionsMirrorConnector(body) || !bytes.HasPrefix(bytes.TrimSpace(body), []byte("{")) {
-			continue
-		}
-		for _, text := range lines[first:i] {
-			if !isLiteral {
-				text = expansion.ReplaceAllFunc(text, expand)
-			}
-			found[first] = append(found[first], text)
+		if !hasTextOutsideObjects(body) {
+			copy(out[h.first:], strings.Split(string(body), "\n"))
+			ok = true
 		}
 	}
-	return found
+	return []byte(strings.Join(out, "\n")), ok
 }
 
-// maskSplicedVariable keeps the length of a match of splicedVariable, with spaces behind the JSON string where it can.
-func maskSplicedVariable(text []byte) []byte {
-	parts := splicedVariable.FindSubmatch(text)
-	masked, rest := placeholderFor(parts[1]), parts[2]
-	spare := max(len(parts[1])-len(masked), 0)
-	if len(rest) == 0 {
-		return slices.Insert(masked, len("${"), bytes.Repeat([]byte("_"), spare)...)
+// hasTextOutsideObjects tells JSON, which may have mistakes, from a here-document that runs on into commands because its
+// delimiter does not stand alone.
+func hasTextOutsideObjects(body []byte) bool {
+	depth := 0
+	for _, c := range []byte(jsonString.ReplaceAllString(string(body), `"`)) {
+		switch {
+		case c == '{':
+			depth++
+		case c == '}':
+			depth = max(depth-1, 0)
+		case depth == 0 && strings.IndexByte(", \t\r\n", c) < 0:
+			return true
+		}
 	}
-	return slices.Concat(masked, rest, bytes.Repeat([]byte(" "), spare))
+	return false
 }
 
-func expand(text []byte) []byte {
-	if text[0] == '\\' {
-		return text[1:]
+// IsConnectorScript reports whether b is a shell script from which Load takes connector JSON.
+func IsConnectorScript(b []byte) bool {
+	b, _ = confdoc.DecodeUTF16(b)
+	_, ok := extractConnectors(b)
+	return ok
+}
+
+// HasOnlyUnreadableConnectors reports whether b is a shell script that has a connector, but nothing that Load can take from it.
+// isNamedAsScript says that the file's extension shows a script, whatever its first lines are.
+func HasOnlyUnreadableConnectors(b []byte, isNamedAsScript bool) bool {
+	b, _ = confdoc.DecodeUTF16(b)
+	if !mentionsMirrorConnector(b) || !isNamedAsScript && !scriptStart.Match(b) || !connectorClass.Match(blankComments(b)) || IsConnectorScript(b) {
+		return false
 	}
-	return placeholderFor(text)
+	config := unwrapScript(b)
+	isMisread := bytes.Equal(config, b) || detectFormat(config) == confdoc.FormatJSON && !IsParsable(config)
+	return isMisread && detectFormat(config) != confdoc.FormatProperties || !MentionsMM2Config(b)
 }
 
-// placeholderFor turns a shell expansion into a placeholder that FindPlaceholder knows. $A and "${A}" get the same, and $B
-// another, so that connectors are grouped into flows by the variables in their aliases.
-func placeholderFor(text []byte) []byte {
-	return []byte("${" + nonWord.ReplaceAllString(string(text), "") + "}")
+// WithoutShellCommands returns what Load reads of a shell script, in its lines, with spaces for the rest. Only that may be
+// shown, because commands hold credentials in too many forms to be masked. It returns any other file as it is.
+func WithoutShellCommands(b []byte) []byte {
+	if confdoc.IsTerraform(b) {
+		return b
+	}
+	return unwrapScript(b)
 }
 
 func blankComments(script []byte) []byte { return commentLine.ReplaceAllFunc(script, blank) }

@@ -3,12 +3,11 @@ package loader
 import (
 	"bytes"
 	"cmp"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -22,6 +21,10 @@ const (
 	UnreadableScript
 	// SendingScript sends each of its connectors to Connect as a whole configuration, unchanged.
 	SendingScript
+	// OversizedScript mentions a connector, and is above limit.Script.
+	OversizedScript
+	// CrowdedScript has more connectors than limit.ScriptConnectors.
+	CrowdedScript
 )
 
 var (
@@ -29,22 +32,32 @@ var (
 	connectorName  = lazy.MustCompile(`"name"\s*:\s*"([^"]*)"`)
 	curlCommand    = lazy.MustCompile(`\bcurl\s`)
 	printCommand   = lazy.MustCompile(`(?:^|[;&|({])\s*(?:echo|printf|:)\s[^;&|(]*$`)
-	curlMethod     = lazy.MustCompile(`\s(?:-[a-zA-Z]*X|--request)[\s=]*["']?([^\s"']+)`)
+	// shortCircuit matches the start of a line up to a command that runs only after a test or a failure.
+	shortCircuit = lazy.MustCompile(`(?:\|\||(?:\]|\btest\s[^;&|]*)\s*&&)\s*$`)
+	curlMethod   = lazy.MustCompile(`\s(?:-[a-zA-Z]*X|--request)[\s=]*["']?([^\s"']+)`)
 	// connectorsPath has the connector's name in its first group, and the rest of the path in its second.
 	connectorsPath = lazy.MustCompile(`/connectors(?:/([^/\s?;]+)([^\s"'?;)]*)|/?(?:[\s"'?;)]|$))`)
 	// directInput matches the start of a line up to curl, if nothing between a here-document and curl can change the text.
 	directInput = lazy.MustCompile(`^[^|<]*$|(?:^|[\s(])cat\s+(?:-\s+)?<<[^|]*\|[^|]*$`)
 	readsInput  = lazy.MustCompile(`@-|@/dev/stdin|"\$\(cat\s*<<`)
-	writtenFile = lazy.MustCompile(`^\s*cat\s*(?:<<\S*\s*\S*?\s*)?>\s*["']?([^\s"'<>|]+)[^|]*$`)
 )
 
 // ClassifyScript looks for POST /connectors and PUT /connectors/NAME/config, the two requests that take a whole configuration.
 // PATCH (KIP-477, 3.8.0) and validation take a part.
 func ClassifyScript(text []byte) ScriptKind {
 	text, isUTF16 := confdoc.DecodeUTF16(text)
+	if !mentionsMirrorConnector(text) || !bytes.Contains(text, []byte("connector.class")) {
+		return UnrelatedScript
+	}
+	if int64(len(text)) > limit.Script.Bytes {
+		return OversizedScript
+	}
 	named := len(connectorClass.FindAllIndex(blankComments(text), -1))
 	if named == 0 {
 		return UnrelatedScript
+	}
+	if named > limit.ScriptConnectors {
+		return CrowdedScript
 	}
 	if _, ok := extractConnectors(text); !ok || isUTF16 { // no shell runs UTF-16
 		return UnreadableScript
@@ -60,19 +73,15 @@ func ClassifyScript(text []byte) ScriptKind {
 type commandLine struct{ text, heredoc string }
 
 func splitCommandLines(script []byte) (commands []commandLine) {
-	script = splicedVariable.ReplaceAllFunc(blankComments(script), maskSplicedVariable)
+	script = expansionNumbers{}.maskSplicedVariables(blankComments(script))
 	script = curlBody.ReplaceAllFunc(script, func(body []byte) []byte { return bytes.ReplaceAll(body, []byte("\n"), []byte(" ")) })
 	lines := strings.Split(strings.NewReplacer("\\\r\n", " ", "\\\n", " ", "|\n", "| ").Replace(string(script)), "\n")
+	heredocs := findHeredocs(lines)
 	for i := 0; i < len(lines); i++ {
 		c := commandLine{text: lines[i]}
-		if m := heredocStart.FindStringSubmatch(c.text); m != nil && !strings.Contains(c.text, "<<<") {
-			rest := lines[i+1:]
-			end := slices.IndexFunc(rest, func(line string) bool { return strings.TrimSpace(line) == m[1] })
-			if end < 0 {
-				end = len(rest)
-			}
-			c.heredoc = strings.Join(rest[:end], "\n")
-			i += end + 1
+		if len(heredocs) > 0 && heredocs[0].first == i+1 {
+			h := heredocs[0]
+			c.heredoc, i, heredocs = strings.Join(lines[h.first:h.end], "\n"), h.end, heredocs[1:]
 		}
 		commands = append(commands, c)
 	}
@@ -83,6 +92,8 @@ func splitCommandLines(script []byte) (commands []commandLine) {
 type request struct {
 	method, name, subresource string
 	arguments, body           string
+	start                     int // its offset in the line
+	isConditional             bool
 }
 
 func (r request) takesWholeConfig() bool {
@@ -101,7 +112,7 @@ func (c commandLine) requests() (found []request) {
 			end = starts[i+1][0]
 		}
 		before, call := c.text[from:at[0]], c.text[at[0]:end]
-		r := request{method: "POST", arguments: curlBody.ReplaceAllString(call, " ")}
+		r := request{method: "POST", arguments: curlBody.ReplaceAllString(call, " "), start: at[0], isConditional: shortCircuit.MatchString(before)}
 		path := connectorsPath.FindStringSubmatch(r.arguments)
 		if path == nil || printCommand.MatchString(before) {
 			continue
@@ -120,18 +131,20 @@ func (c commandLine) requests() (found []request) {
 	return found
 }
 
-// countSentConnectors returns 0 if a script patches one of its own connectors, or deletes one and then creates others. Its
-// connectors then do not all run together as they are written.
+// countSentConnectors returns 0 if a script's connectors may not all run together as they are written. That is so if it sends
+// them from different branches, sends one name twice, patches one of them, or deletes one and then creates others.
 func countSentConnectors(commands []commandLine) (sent int) {
-	files := map[string]string{} // the here-documents that were saved, and that no command has touched since
-	created, isOneDeleted := map[string]bool{}, false
+	files := savedFiles{}
+	created, isOneDeleted, isOneConditional := map[string]bool{}, false, false
+	var sinceLastSend blockTracker
 	for _, c := range commands {
+		tracked := 0
+		trackUpTo := func(end int) {
+			sinceLastSend.read(curlBody.ReplaceAllString(c.text[tracked:end], " "))
+			tracked = end
+		}
 		for _, r := range c.requests() {
-			for name, text := range files {
-				if strings.Contains(strings.NewReplacer(`"`, "", "'", "").Replace(r.arguments), "@"+name) {
-					r.body = text
-				}
-			}
+			r.body = cmp.Or(files.sentBy(r), r.body)
 			if r.method == "PATCH" && created[r.name] {
 				return 0
 			}
@@ -139,19 +152,20 @@ func countSentConnectors(commands []commandLine) (sent int) {
 			if !r.takesWholeConfig() || !connectorClass.MatchString(r.body) {
 				continue
 			}
-			if isOneDeleted {
-				return 0
-			}
 			if m := connectorName.FindStringSubmatch(r.body); m != nil {
 				r.name = cmp.Or(r.name, m[1])
 			}
-			created[r.name] = true
+			trackUpTo(r.start)
+			isOneConditional = isOneConditional || r.isConditional
+			isAlternative := sent > 0 && (isOneConditional || !sinceLastSend.isInSameBranch())
+			if isOneDeleted || isAlternative || r.name != "" && created[r.name] {
+				return 0
+			}
+			created[r.name], sinceLastSend = true, blockTracker{}
 			sent++
 		}
-		maps.DeleteFunc(files, func(name, _ string) bool { return strings.Contains(c.text, name) })
-		if m := writtenFile.FindStringSubmatch(c.text); m != nil && connectorClass.MatchString(c.heredoc) {
-			files[m[1]] = c.heredoc
-		}
+		trackUpTo(len(c.text))
+		files.update(c)
 	}
 	return sent
 }
