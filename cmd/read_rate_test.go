@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -51,6 +52,7 @@ var blamesABroker = regexp.MustCompile(`BROKEN|unreachable|not respond|failed|co
 const throttledTimeout, throttledBudget = "8s", "9s"
 
 func TestThrottledTranslateEndsAsAnExhaustedBudget(t *testing.T) {
+	pace.SkipUnlessLongRun(t)
 	e := newTwoFlows(t)
 	e.throttleOrders()
 	saved := filepath.Join(t.TempDir(), "plan.json")
@@ -67,6 +69,7 @@ func TestThrottledTranslateEndsAsAnExhaustedBudget(t *testing.T) {
 }
 
 func TestThrottledFollowWritesLowerBounds(t *testing.T) {
+	pace.SkipUnlessLongRun(t)
 	e := newTwoFlows(t)
 	e.throttleOrders()
 	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--flow", "a:b", "--topic", "orders",
@@ -81,6 +84,7 @@ func TestThrottledFollowWritesLowerBounds(t *testing.T) {
 }
 
 func TestWatchReportsItsReadRate(t *testing.T) {
+	pace.SkipUnlessLongRun(t)
 	e := newTwoFlows(t)
 	e.padOrders()
 	log, metrics := e.serve("watch", "--records", "--read-rate", "1KB", "--read-budget", throttledBudget, "--timeout", throttledTimeout)

@@ -212,6 +212,7 @@ func TestTwoFlowsShareAStateFile(t *testing.T) {
 }
 
 func TestTwoFlowsOutlastALostCluster(t *testing.T) {
+	pace.SkipUnlessLongRun(t)
 	e := newTwoFlows(t)
 	for _, admin := range e.admins {
 		_, err := admin.CreatePartitions(t.Context(), 1, "orders", "a.orders", "b.orders") // in which no group has a commit
