@@ -72,7 +72,9 @@ func (p *printer) describeInputFiles() []string {
 		}
 		for _, n := range t.Notes {
 			text := fileLocation(p.Screen, finding.Subject{File: t.File, Line: n.Line}) + ": " + n.Message
-			if n.MissingData {
+			// HEALTHY describes the clusters, so it must not hide that a Kubernetes resource was never deployed, or was not read.
+			isAboutWholeLiveInput := n.Line == 0 && !inputs.IsOffline()
+			if n.MissingData || isAboutWholeLiveInput {
 				doubts = append(doubts, text)
 			} else {
 				notes = append(notes, text)
