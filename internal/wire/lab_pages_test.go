@@ -425,7 +425,10 @@ func TestLabPagesOfASlowBroker(t *testing.T) {
 	t.Log(rs[0].Err)
 	since := time.Now()
 	for i, r := range c.FetchPages(ctx(t), qs, none) {
-		if r.Err == nil || !strings.Contains(r.Err.Error(), fmt.Sprintf("Fetch of %s-%d on broker 1 failed: ", topic, i)) || !strings.Contains(r.Err.Error(), "(the broker accepts connections but does not respond)") {
+		// The client looks for the successor of a failing leader before it fetches, and the only broker cannot answer that.
+		want := fmt.Sprintf("Metadata of %s-%d failed: no progress within the timeout: the broker was unresponsive earlier, "+
+			"and is skipped for a while (the broker accepts connections but does not respond)", topic, i)
+		if r.Err == nil || !strings.Contains(r.Err.Error(), want) {
 			t.Errorf("%d: %v", i, r.Err)
 		}
 	}
