@@ -111,6 +111,13 @@ func (r remedy) paraphraseInText() string {
 	return ""
 }
 
+// withFallbacks yields a remedy and those that may replace it, for a text that must hold whichever is printed.
+func (r *remedy) withFallbacks(yield func(*remedy) bool) {
+	for r != nil && yield(r) {
+		r = r.fallback
+	}
+}
+
 // acceptanceAdvice says how to keep a deliberate setting without the finding. Connector JSON cannot hold a comment.
 func (s *setup) acceptanceAdvice(slug finding.Slug) string {
 	code := finding.LookupSlug(slug).Code

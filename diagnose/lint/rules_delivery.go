@@ -206,8 +206,10 @@ func (p unsafeDelivery) describe() draft {
 	if p.rule.safeValue != "" {
 		fixes = p.setting.changeFix(p.rule.safeValue)
 	}
-	for fix := &fixes[0]; fix != nil && p.rule.key == mm2.KeyOffsetReset; fix = fix.fallback {
-		fix.note = "A partition without a stored offset is then replicated from its beginning."
+	if p.rule.key == mm2.KeyOffsetReset {
+		for fix := range fixes[0].withFallbacks {
+			fix.note = "A partition without a stored offset is then replicated from its beginning."
+		}
 	}
 	return draft{
 		slug:     p.rule.slug,

@@ -178,7 +178,7 @@ func (p disabledRefresh) describe() draft {
 	what, fixes := "groups", p.refresh.changeFix("true")
 	if f := p.refresh.flow; p.refresh.component == conf.SourceConnector {
 		what = "topics and partitions"
-		for fix := &fixes[0]; fix != nil; fix = fix.fallback {
+		for fix := range fixes[0].withFallbacks {
 			fix.note = fmt.Sprintf("MirrorMaker 2 will then create and replicate every matching topic that appears on %s.", f.Source)
 			fix.alternative = f.setup.acceptanceAdvice(slugs.RefreshDisabled)
 			fix.text = sentence(fix.text) + " " + fix.alternative

@@ -97,9 +97,14 @@ var transformEffects = map[conf.TransformEffect]string{
 	conf.ChangesHeaders: "changes headers",
 }
 
+// withoutTransform takes a transform out of the source connector's list.
+func (f *flow) withoutTransform(alias string) change {
+	return f.setting(conf.SourceConnector, mm2.KeyTransforms).withoutElements(func(a string) bool { return a == alias })
+}
+
 func (p changingTransform) describe() draft {
 	f, alias := p.typ.flow, printable(p.alias)
-	unlist := f.setting(conf.SourceConnector, mm2.KeyTransforms).withoutElements(func(a string) bool { return a == p.alias })
+	unlist := f.withoutTransform(p.alias)
 	d := draft{
 		slug:        slugs.RecordsTransformed,
 		severity:    finding.Info,

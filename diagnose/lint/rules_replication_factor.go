@@ -431,7 +431,7 @@ func (p highFactor) describe() draft {
 		severity = warningIf(p.role != translationTopic)
 	}
 	fixes := p.resizeFix(p.addresses)
-	for fix := &fixes[0]; fix != nil; fix = fix.fallback {
+	for fix := range fixes[0].withFallbacks {
 		fix.text = sentence(fix.text) + onlyIfFewerBrokers(p.cluster, p.replicas)
 	}
 	return draft{

@@ -39,7 +39,7 @@ func newRouter(typ setting, alias string) router {
 
 func (p router) describe() draft {
 	f, alias, class := p.typ.flow, printable(p.alias), printable(shortName(strings.TrimSpace(p.typ.Value)))
-	unlist := f.setting(conf.SourceConnector, mm2.KeyTransforms).withoutElements(func(a string) bool { return a == p.alias })
+	unlist := f.withoutTransform(p.alias)
 	d := draft{
 		slug:        slugs.RecordsRerouted,
 		severity:    finding.Info,
@@ -116,7 +116,7 @@ func checkRegexRouter(typ setting, alias string, mayBeRenamed bool) problem {
 
 func (p idleRouter) describe() draft {
 	f, alias := p.regex.flow, printable(p.alias)
-	unlist := f.setting(conf.SourceConnector, mm2.KeyTransforms).withoutElements(func(a string) bool { return a == p.alias })
+	unlist := f.withoutTransform(p.alias)
 	d := draft{
 		slug:     slugs.NoEffectKey,
 		severity: finding.Warning,

@@ -129,7 +129,11 @@ func TestStrimziResourceMistakes(t *testing.T) {
 		{"a part of an address to fill in", resourceV1beta2, []string{"prod:9092", "kafka.apps.<YOUR_HOST>:443"}, "11:23 info placeholder-unresolved"},
 		{"login settings of the source reach its clients", resourceV1beta2, []string{"    bootstrapServers: prod:9092\n", "    bootstrapServers: prod:9092\n    config: {ssl.endpoint.identification.algorithm: '', sasl.login.callback.handler.class: a.B}\n"}, ""},
 		{"the worker does not get those of the target", resourceV1beta2, []string{"      offset.storage", "      security.protocol: SSL\n      offset.storage"}, "15:7 info operator-managed-key"},
-		{"settings of clients in a cluster's config", resourceV1beta2, []string{"    bootstrapServers: prod:9092\n", "    bootstrapServers: prod:9092\n    config:\n      consumer.max.poll.records: 10\n      producer.linger.ms: 5\n      max.poll.records: 10\n", "      offset.storage", "      consumer.fetch.min.bytes: 9\n      producer.linger.ms: 5\n      offset.storage"}, "13:7 warning wrong-prefix; 14:7 info wrong-prefix; 15:7 warning wrong-prefix; 19:7 warning wrong-prefix"},
+		{"settings of clients in a cluster's config", resourceV1beta2, []string{
+			"    bootstrapServers: prod:9092\n",
+			"    bootstrapServers: prod:9092\n    config:\n      consumer.max.poll.records: 10\n      producer.linger.ms: 5\n      max.poll.records: 10\n",
+			"      offset.storage", "      consumer.fetch.min.bytes: 9\n      producer.linger.ms: 5\n      offset.storage",
+		}, "13:7 warning wrong-prefix; 14:7 info wrong-prefix; 15:7 warning wrong-prefix; 19:7 warning wrong-prefix"},
 		{"they belong to the connector", resourceV1beta2, []string{"        offset-syncs", "        consumer.max.poll.records: 10\n        producer.override.linger.ms: 5\n        offset-syncs"}, ""},
 		{"a setting of the connector in a cluster's config", resourceV1beta2, []string{"      offset.storage", "      sync.group.offsets.enabled: true\n      offset.storage"}, "15:7 info wrong-prefix"},
 		{"v1 has a field for the worker's group", resourceV1, []string{"      offset.storage", "      group.id: x\n      offset.storage"}, "16:7 info operator-managed-key"},
