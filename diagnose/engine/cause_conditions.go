@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -219,8 +220,7 @@ func onlyAppearsRecreated(cause, effect *candidate) bool {
 }
 
 func hasForgottenCheckpoint(row flow.GroupPartition) bool {
-	_, isForgotten := clues.ForgottenCheckpoint(row)
-	return isForgotten && !row.Flow.Model.IsForMove // a move keeps the obstacle that operators accept by its ID
+	return links.IsCheckpointForgotten(row) && !row.Flow.Model.IsForMove // a move keeps the obstacle that operators accept by its ID
 }
 
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {

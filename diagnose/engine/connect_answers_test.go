@@ -37,7 +37,16 @@ func TestRequestForTheWorkerKeepsTheGroup(t *testing.T) {
 }
 
 func TestFixLeadsToTheHarmfulGroup(t *testing.T) {
-	r := wantVerdict(t, "shipping has -1 on b", connectSnapshot(t, "harmed-by-another-group"), finding.VerdictBroken)
+	s := connectSnapshot(t, "harmed-by-another-group")
+	r := wantVerdict(t, "the task may have just started", s, finding.VerdictUnknown)
+	if cause := r.OpenQuestion.LikelyCauses[0]; !strings.Contains(cause, "the negative offset of group shipping") {
+		t.Errorf("the likely cause is %q", cause)
+	}
+
+	for i, tasks := 0, s.Flows[0].Tasks.OrZero(); i < len(tasks); i++ {
+		tasks[i].Time = s.TakenAt - flows.Hour
+	}
+	r = wantVerdict(t, "shipping has -1 on b", s, finding.VerdictBroken)
 	if command := r.Findings[0].Fixes[0].Steps[0].Command; !strings.HasSuffix(command, " --group shipping") {
 		t.Errorf("the fix for web is %q", command)
 	}

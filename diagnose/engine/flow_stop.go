@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -33,9 +33,9 @@ var stopCodes = []finding.Code{
 }
 
 // stopOfSymptom has the findings on a group that show a stop of the flow if the job does nothing for other groups either.
-var stopOfSymptom = map[finding.Code]finding.Holdup{
-	codes.CheckpointBehind:       finding.HoldupCheckpoints,
-	codes.TargetBehindCheckpoint: finding.HoldupCommits,
+var stopOfSymptom = map[finding.Code]finding.Stage{
+	codes.CheckpointBehind:       finding.StageCheckpoints,
+	codes.TargetBehindCheckpoint: finding.StageCommit,
 }
 
 // findStop also asks the groups that --group leaves out. If only they show a finding that stops the flow, it adds that finding.
@@ -48,7 +48,7 @@ func (e *engine) findStop(f *flow.Flow, rows []assessedPartition) (stop flowStop
 		return stop
 	}
 	stop.known = e.knownStop(f)
-	isIdle := outcome.HasIdleJob(f)
+	isIdle := links.HasIdleJob(f)
 	if stop.known != nil || isIdle {
 		stop.atHome = groupsAtHome(rows, stop.known)
 	}
@@ -100,7 +100,7 @@ func (c *candidate) stopsFlow() bool {
 	if job, isSymptom := stopOfSymptom[fd.Code]; isSymptom {
 		hasOwnCause := root != c && root.finding.Subject.Group+root.finding.Subject.Topic != ""
 		lacksTopic := c.subject.Row.IsSet() && c.subject.Row.TargetPartition().Absent()
-		return !hasOwnCause && !lacksTopic && outcome.IsJobIdle(f, job)
+		return !hasOwnCause && !lacksTopic && links.IsIdle(f, job)
 	}
 	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
 		return fd.Severity == finding.Error
@@ -146,10 +146,10 @@ func (e *engine) markStoppedLinks(chains []finding.Chain) {
 	for i := range chains {
 		c, stop := &chains[i], e.stops[chains[i].Flow]
 		mark := func(from finding.Stage, state finding.LinkState) {
-			links := map[finding.Stage]*finding.Link{
+			byStage := map[finding.Stage]*finding.Link{
 				finding.StageOffsetSyncs: &c.OffsetSync, finding.StageCheckpoints: &c.Checkpoint, finding.StageCommit: &c.TargetCommit,
 			}
-			for stage, link := range links {
+			for stage, link := range byStage {
 				if stage >= from && link.State == finding.LinkOK && stop.atHome[c.Group] {
 					link.State = state
 				}

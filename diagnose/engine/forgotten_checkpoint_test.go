@@ -40,9 +40,8 @@ func TestNoRestartIsAdvisedForACheckpointThatOneMayHaveLost(t *testing.T) {
 	for i, tasks := 0, s.Flows[0].Tasks.OrZero(); i < len(tasks); i++ {
 		tasks[i].Time = 0 // as from Connect's REST API
 	}
-	r := wantVerdict(t, "without start times", s, finding.VerdictBroken)
-	fix := flows.FindingOf(r, "MM2D-304").Fixes[0]
-	if !strings.Contains(fix.Text, "KAFKA-15905") || !strings.Contains(fix.Steps[0].Command, "mm2doctor translate") {
-		t.Errorf("%+v", fix)
+	r := wantVerdict(t, "without start times", s, finding.VerdictUnknown) // the task may have started a moment ago
+	if q := r.OpenQuestion; !strings.Contains(q.LikelyCauses[0], "KAFKA-15905") {
+		t.Errorf("%+v", q)
 	}
 }

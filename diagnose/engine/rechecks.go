@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -191,5 +192,5 @@ func isHeldUp(row flow.GroupPartition) bool {
 		return false
 	}
 	awaitsCommit := flow.AwaitsGroupOffsetSync(row.Flow.Model, flow.CheckSubject{Flow: row.Flow, Row: row})
-	return awaitsCommit || row.Checkpoint().Absent() || offsetbounds.IsCheckpointLate(row)
+	return awaitsCommit || row.Checkpoint().Absent() || links.HasOutrunCheckpoint(row)
 }

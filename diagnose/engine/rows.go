@@ -52,7 +52,7 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 		if lacksTheSame := i > 0 && len(row.Unknown) > len(usual) && maps.Equal(row.Unknown, into[i-1].Unknown); lacksTheSame {
 			row.Unknown = into[i-1].Unknown
 		}
-		rows[i] = assessedPartition{result: row, partition: partition, stage: a.Stage, isLate: a.IsLate}
+		rows[i] = assessedPartition{result: row, partition: partition, stage: a.Stage, isLate: a.Link.IsOverdue()}
 	}
 	// A bad outcome can raise the severity of a finding that several rows share. All outcomes are final before that,
 	// so that none depends on the order of the rows.

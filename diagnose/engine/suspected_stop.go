@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -40,7 +40,8 @@ func suspectStop(f *flow.Flow, rows []assessedPartition) *suspicion {
 	coversFlow := false
 	for n := range rows {
 		if row := &rows[n]; row.stopOrder() >= 0 {
-			coversFlow = coversFlow || outcome.IsJobIdle(f, row.result.Holdup)
+			stage, _ := row.result.Holdup.StoppedStage()
+			coversFlow = coversFlow || links.IsIdle(f, stage)
 			if first == nil || row.stopOrder() < first.stopOrder() {
 				first = row
 			}
@@ -123,7 +124,7 @@ func evidenceOfStop(row flow.GroupPartition, holdup finding.Holdup) string {
 		return fmt.Sprintf("the newest checkpoint is %s old, although %s has consumed further", ago(f.LastCheckpointTime()), row.Group)
 	}
 	return fmt.Sprintf("a checkpoint of %s has waited %s for its commit on %s",
-		row.Group, ago(offsetbounds.CheckpointUncommittedSince(row.Checkpoint().OrZero())), f.Target)
+		row.Group, ago(links.UncommittedSince(row)), f.Target)
 }
 
 func guessesForStop(row flow.GroupPartition, holdup finding.Holdup) []guess {
@@ -132,7 +133,7 @@ func guessesForStop(row flow.GroupPartition, holdup finding.Holdup) []guess {
 	case finding.HoldupProcess:
 		return []guess{{true, "MirrorMaker 2 is stopped"}, {true, "its source connector has failed or is paused"}}
 	case finding.HoldupReplication:
-		mayBeExcluded := !outcome.IsJobIdle(f, holdup) && !f.SourceTopicFilterDecision(row.Topic).Known
+		mayBeExcluded := !links.IsIdle(f, finding.StageReplication) && !f.SourceTopicFilterDecision(row.Topic).Known
 		return []guess{
 			{mayBeExcluded, "topics or topics.exclude now leaves out " + row.Topic},
 			{true, "the source connector has failed or is paused"},

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -125,7 +125,7 @@ func (s symptom) lastWorkedAt() int64 {
 	case !s.row.IsSet():
 		return s.flow.Model.SnapshotStartMs - longestTimeoutMs
 	case s.code == codes.TargetBehindCheckpoint:
-		return offsetbounds.CheckpointUncommittedSince(s.row.Checkpoint().OrZero())
+		return links.UncommittedSince(s.row)
 	case s.connector != flow.SourceConnectorClass:
 		return s.row.CheckpointTime()
 	case s.row.SyncSummary().Known():

@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -30,8 +30,8 @@ type Assessment struct {
 	Disposition   finding.Disposition
 	Note          string
 	UnknownReason *snapshot.UnknownReason
-	UnknownKey    string // JSON key of the value that could not be determined, such as "committed.source"
-	IsLate        bool   // the pending checkpoint or offset sync is older than its deadline
+	UnknownKey    string     // JSON key of the value that could not be determined, such as "committed.source"
+	Link          links.Link // the judgement of Stage, if that has work outstanding
 }
 
 // MayBeStarting reports whether the partition lacks only what a new flow lacks too: its target partition or an offset sync.
@@ -54,6 +54,19 @@ func unknownAt(stage finding.Stage, missing string, reason *snapshot.UnknownReas
 		UnknownReason: reason,
 		Note:          "the " + factLabel(missing) + " is unknown (" + reason.String() + ")",
 	}
+}
+
+// overdueAt returns an assessment that ends at a link whose deadline has passed, or may have. The finding on a late link says more.
+func overdueAt(stage finding.Stage, missing string, link links.Link) Assessment {
+	late := &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Why: "MirrorMaker 2 is overdue with it"}
+	return unknownAt(stage, missing, cmp.Or(link.Lacking, late))
+}
+
+// waitingFor is pendingAt with the judgement of the stage's link.
+func waitingFor(stage finding.Stage, link links.Link, note string) Assessment {
+	a := pendingAt(stage, note)
+	a.Link = link
+	return a
 }
 
 // okAt returns an assessment that ends at a stage because MirrorMaker 2 has nothing more to do.
@@ -212,7 +225,7 @@ func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation
 	if translation.isCertain() && translation.Untranslatable {
 		return assessUntranslatable(row, translation.MaxTargetOffset)
 	}
-	if !translation.Known && row.TargetOffset().Known() && offsetbounds.IsBehindItsTask(row) && Predict(row).Outcome == finding.OutcomeResumes {
+	if !translation.Known && row.TargetOffset().Known() && links.IsBehindItsTask(row) && Predict(row).Outcome == finding.OutcomeResumes {
 		return okAt(finding.StageCheckpoints, "probably older than the task's offset syncs; the offset on "+row.Flow.Target+" skips no records")
 	}
 	return assessFirstCheckpoint(row, translation)
@@ -242,7 +255,7 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 	case assigned.Known() && f.Settings().UnknownReason != nil:
 		// The deadline for a first checkpoint depends on the settings.
 		return unknownAt(stage, "settings", f.Settings().UnknownReason)
-	case assigned.Known() && f.CheckpointTaskJustStarted():
+	case assigned.Known() && links.AwaitsFirstRound(f):
 		// In any version, a task that has just started has not written checkpoints yet.
 		return pendingAt(stage, "no checkpoint yet: the task has just started")
 	case !translation.Known:
@@ -259,11 +272,8 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 	if source, known := row.SourcePartition().Value(); known && source.Start.Unknown() {
 		return unknownAt(stage, "source.start", source.Start.Reason())
 	}
-	if IsFirstCheckpointOverdue(row, false) {
-		why := "the group is assigned to a checkpoint task and its committed offset is translatable, but it has no " +
-			"checkpoint. Either its first commit is very recent, or the task writes no checkpoint (MM2D-214). One " +
-			"snapshot cannot show which"
-		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Why: why})
+	if link := links.Checkpoint(row); link.IsOverdue() {
+		return overdueAt(stage, "checkpoint", link)
 	}
 	return pendingAt(stage, "the first checkpoint is pending")
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -17,38 +18,32 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		return a
 	}
 	f := row.Flow
-	targetOffset, state := row.TargetOffset().Get()
-	isUncommitted := state == snapshot.Absent || targetOffset < checkpoint.Downstream
-	isTranslatable := translation.isCertain() && !translation.Untranslatable
+	sync, next, commit := links.OffsetSync(row), links.Checkpoint(row), links.Commit(row)
+	_, _, _, isUncommitted := row.CompareTargetWithCheckpoint()
 	isUnsynced := f.IsGroupOffsetSyncOn() == tristate.No && isUncommitted
-	isCheckpointLate := offsetbounds.IsCheckpointLate(row) && !mayAwaitNextRound(row)
+	isCheckpointOld := next.IsOverdue() || next.IsDelayed
 	switch {
 	case offsetbounds.KeepsUp(row) && !row.ActiveOnTarget():
 		return okAt(finding.StageNone, "its offset keeps up with the state file")
-	case isUnsynced && !isCheckpointLate: // whoever fails over by checkpoints still needs those
+	case isUnsynced && !isCheckpointOld: // whoever fails over by checkpoints still needs those
 		return blockedAt(finding.StageCommit, "group offset sync is disabled")
 	case row.ActiveOnTarget():
 		return okAt(finding.StageCommit, "active on "+f.Target)
-	case isUncommitted && !isUnsynced:
-		return assessUncommittedCheckpoint(row, checkpoint)
-	case offsetbounds.IsOffsetSyncLate(row):
-		a := pendingAt(finding.StageOffsetSyncs, DescribeLateOffsetSync(row))
-		a.IsLate = true
-		return a
-	case isCheckpointLate:
-		a := pendingAt(finding.StageCheckpoints, fmt.Sprintf("its checkpoint for %s-%d is %s old, although it has consumed further",
+	case isUncommitted && commit.State != links.Off:
+		return assessUncommittedCheckpoint(row, commit)
+	case sync.IsInDoubt():
+		return waitingFor(finding.StageOffsetSyncs, sync, DescribeLateOffsetSync(row))
+	case isCheckpointOld:
+		return waitingFor(finding.StageCheckpoints, next, fmt.Sprintf("its checkpoint for %s-%d is %s old, although it has consumed further",
 			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-checkpoint.Time)))
-		a.IsLate = true
-		return a
-	case isTranslatable && translation.TargetOffset > checkpoint.Downstream:
-		note := fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)",
-			translation.TargetOffset, f.CheckpointRound().Ms()/1000)
-		return pendingAt(finding.StageCheckpoints, note)
+	case translation.isCertain() && !translation.Untranslatable && translation.TargetOffset > checkpoint.Downstream:
+		return waitingFor(finding.StageCheckpoints, next, fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)",
+			translation.TargetOffset, f.CheckpointRound().Ms()/1000))
 	}
 	return okAt(finding.StageNone, "")
 }
 
-// DescribeLateOffsetSync takes a partition for which offsetbounds.IsOffsetSyncLate holds.
+// DescribeLateOffsetSync takes a partition whose offset sync is in doubt.
 func DescribeLateOffsetSync(row flow.GroupPartition) string {
 	model := row.Flow.Model
 	return fmt.Sprintf("the newest offset sync of %s-%d is %s old, although records were replicated since",
@@ -95,37 +90,18 @@ func assessUnknownCommitData(
 
 // assessUncommittedCheckpoint assesses a group without members on the target, whose offset there is missing or below
 // its checkpoint.
-func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Checkpoint) Assessment {
+func assessUncommittedCheckpoint(row flow.GroupPartition, commit links.Link) Assessment {
 	const stage = finding.StageCommit
 	f := row.Flow
-	if f.IsGroupOffsetSyncOn() == tristate.Unknown && !isBetweenCheckpointAndCommit(row) {
+	switch {
+	case commit.State == links.Waiting:
+		interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
+		return waitingFor(stage, commit, fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)",
+			row.Checkpoint().OrZero().Downstream, interval))
+	case f.IsGroupOffsetSyncOn() == tristate.Unknown:
 		return unknownAt(stage, "settings", f.Settings().UnknownReason)
 	}
-	if checkpoint.Time == 0 {
-		why := fmt.Sprintf("checkpoint offset %d is not committed, and the pasted output does not show since when: "+
-			"either the next group offset sync is pending, or the commit fails "+
-			"(MM2D-304, MM2D-306)", checkpoint.Downstream)
-		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
-	}
-	if offsetbounds.IsCommitOverdue(row, checkpoint) {
-		why := "MirrorMaker 2's commit is overdue; --observe 1m shows whether the group has just stopped on " +
-			f.Target + " or group offset sync is not running, as in MM2D-304"
-		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Why: why})
-	}
-	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
-	note := fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)",
-		checkpoint.Downstream, interval)
-	return pendingAt(stage, note)
-}
-
-// isBetweenCheckpointAndCommit reports whether only the newest checkpoint waits, in a flow whose last round committed offsets. The
-// two jobs have their own timers, so that can last a whole round. If several wait, the intervals may be shorter than their defaults.
-func isBetweenCheckpointAndCommit(row flow.GroupPartition) bool {
-	f := row.Flow
-	wasReadable := !f.Model.IsFromPaste() && !f.Settings().UnknownReason.IsRequestFailure()
-	checkpoint := row.Checkpoint().OrZero()
-	isOnlyOne := offsetbounds.CheckpointUncommittedSince(checkpoint) >= checkpoint.Time
-	return wasReadable && isOnlyOne && offsetbounds.UncommittedForMs(row) <= oneSyncRoundMs(f) && !IsJobIdle(f, finding.HoldupCommits)
+	return overdueAt(stage, "committed.target", commit)
 }
 
 // targetLogStartUnknownReason returns why the log start offset of an existing target partition is unknown, or nil.
@@ -163,9 +139,9 @@ func commitChecksUnknownReason(row flow.GroupPartition, checkpoint snapshot.Chec
 // returns 0 if neither is in doubt.
 func MsUntilDecided(row flow.GroupPartition) int64 {
 	switch a := assess(row); {
-	case a.IsLate && a.Stage == finding.StageOffsetSyncs:
+	case a.Link.IsOverdue() && a.Stage == finding.StageOffsetSyncs:
 		return row.Flow.OffsetFlushDeadlineMs()
-	case a.IsLate:
+	case a.Link.IsOverdue():
 		return row.Flow.CheckpointDeadlineMs()
 	case a.Stage == finding.StageCommit && a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonNeedsSecondSnapshot:
 		return row.Flow.GroupSyncDeadlineMs()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
@@ -62,7 +63,7 @@ func (d Decision) isNewToMM2() bool {
 		return true
 	}
 	isMeantToSyncOffsets := !residence.IsRetired(f) && residence.JudgesOffsets(f)
-	return isMeantToSyncOffsets && AwaitsDiscovery(f, d.row.Group)
+	return isMeantToSyncOffsets && links.AwaitsDiscovery(f, d.row.Group)
 }
 
 func (d Decision) unknownWithoutOffset() Decision {
@@ -81,9 +82,9 @@ func (d Decision) decideWithSafeOffset() Decision {
 	switch {
 	case ExcessOf(row) != NoExcess:
 		return d.withTooManyDuplicates(prediction.ResumePoint)
-	case d.Assessment.IsLate && !IsReplicationStalled(row) && !isOverFixedLimit:
+	case d.Assessment.Link.IsOverdue() && !IsReplicationStalled(row) && !isOverFixedLimit:
 		return d.awaitingCheckpoint()
-	case d.Assessment.Stage == finding.StageCommit && d.Assessment.Status == StatusPending && hasMissedCommit(row):
+	case d.Assessment.Link.IsDelayed:
 		return d.awaitingOffset()
 	case awaitsRecords(row):
 		return d.resumingIfUnderWay(describeLag(row))

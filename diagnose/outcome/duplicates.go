@@ -5,8 +5,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Excess says why the duplicates of a safe offset are a fault. MirrorMaker 2 causes many by design: the offset on the
@@ -38,7 +38,7 @@ func ExcessOf(row flow.GroupPartition) Excess {
 		return OverLimit
 	case lasting.IsAtMost(model.MaxDuplicates()), SplitDuplicates(row).Total() <= model.MaxDuplicates():
 		return NoExcess
-	case offsetbounds.IsCheckpointLate(row) && (!offsetbounds.HasRecentRound(row.Flow) || row.MayHaveBeenExcluded()):
+	case links.HasOutrunCheckpoint(row) && (links.IsIdle(row.Flow, finding.StageCheckpoints) || row.MayHaveBeenExcluded()):
 		return NoExcess // the duplicates are only a symptom, and the late checkpoint keeps the outcome in doubt
 	}
 	return excessOfRounding(row, lasting)
@@ -96,7 +96,7 @@ func IsJudgedByDesign(row flow.GroupPartition) bool {
 	if f.Model.HasGivenDuplicatesLimit() || mayBeFrozenUnseen || !hasCheckpoint || !row.SyncSummary().Known() {
 		return false
 	}
-	reachesCheckpoint := f.IsGroupOffsetSyncOn() != tristate.No || row.TargetOffset().ValueOr(-1) >= checkpoint.Downstream
+	reachesCheckpoint := links.Commit(row).State != links.Off || row.TargetOffset().ValueOr(-1) >= checkpoint.Downstream
 	return reachesCheckpoint && !row.ActiveOnTarget()
 }
 
@@ -129,7 +129,7 @@ func SplitDuplicates(row flow.GroupPartition) finding.DuplicateParts {
 
 func splitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
 	f := row.Flow
-	isCommitted := f.IsGroupOffsetSyncOn() != tristate.No && !row.ActiveOnTarget()
+	isCommitted := links.Commit(row).State != links.Off
 	isCheckpointOld := !f.Model.IsFromPaste() && f.Model.SnapshotStartMs-row.CheckpointTime() > f.CheckpointDeadlineMs()
 	for _, part := range SplitDifference(row) {
 		isRounding := part.Reason == finding.ReasonRounding || part.Reason == finding.ReasonTranslation
@@ -138,9 +138,9 @@ func splitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
 		case part.Offsets < 0, part.Reason == finding.ReasonNumbering:
 		case isProgress && !isCheckpointOld, part.Reason == finding.ReasonUncommitted && isCommitted:
 			parts.Intervals += part.Offsets
-		case isProgress && offsetbounds.IsCheckpointLate(row) && !mayAwaitNextRound(row):
+		case isProgress && links.Checkpoint(row).IsOverdue():
 			parts.Other += part.Offsets
-		case isProgress && isCheckpointDue(row) && !offsetbounds.IsCheckpointLate(row):
+		case isProgress && isCheckpointDue(row) && !links.HasOutrunCheckpoint(row):
 			parts.Intervals += part.Offsets
 		case isProgress, isRounding: // a task writes no checkpoint while it has no nearer offset sync
 			parts.Rounding += part.Offsets

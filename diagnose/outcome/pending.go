@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -27,8 +27,7 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 	if offsetIsDue {
 		start.DueSeconds = offsetDueSeconds(row)
 	}
-	isProgressing := offsetIsDue && (offsetbounds.IsGroupOffsetSyncProgressing(row) || mayAwaitNextRound(row))
-	isOffsetStuck := offsetIsDue && (!isProgressing || start.DueSeconds*1000 > lag.MaxPendingMs)
+	isOffsetStuck := offsetIsDue && (!isOffsetUnderWay(row) || start.DueSeconds*1000 > lag.MaxPendingMs)
 	isActive := activity.IsMM2Active(f, HasReplicationLag(row) && !awaitsTopicOnConnect(row)) == tristate.Yes
 	progress := activity.Progress(row)
 	hasNotBegun := progress.WasNeverReplicated && progress.Records > 0
@@ -57,6 +56,13 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 		return finding.OutcomeRecordsMissing, &start
 	}
 	return finding.OutcomeUnknown, &start
+}
+
+// isOffsetUnderWay reports whether there is evidence that the next checkpoint and its commit will come.
+func isOffsetUnderWay(row flow.GroupPartition) bool {
+	f, checkpoint := row.Flow, links.Checkpoint(row)
+	mayCommit := row.TargetOffset().Known() || f.HasSyncedAnyGroup() || links.AwaitsFirstCommit(f)
+	return mayCommit && checkpoint.State != links.Late && checkpoint.State != links.Unknown && !links.Commit(row).IsOverdue()
 }
 
 // awaitsTopicOnConnect reports whether a running connector has yet to create the target partition. Without heartbeats, the
@@ -100,7 +106,7 @@ func offsetDueSeconds(row flow.GroupPartition) int64 {
 		return ms / 1000
 	}
 	checkpointMs := f.CheckpointDeadlineMs()
-	if row.SyncSummary().Absent() || offsetbounds.IsOffsetSyncLate(row) {
+	if links.OffsetSync(row).State != links.Renewed && !row.SyncSummary().Unknown() {
 		checkpointMs += f.OffsetFlushDeadlineMs()
 	}
 	if row.TargetPartition().Absent() {
@@ -171,12 +177,10 @@ func HasReplicationLag(row flow.GroupPartition) bool {
 
 // IsReplicationStalled reports whether the group waits for records that do not arrive.
 func IsReplicationStalled(row flow.GroupPartition) bool {
-	return Predict(row).Unreplicated != nil && activity.Progress(row).State == lag.Stalled
+	return Predict(row).Unreplicated != nil && links.Records(row).State == links.Late
 }
 
 // areRecordsHeldUp is the doubt before IsReplicationStalled is certain: records wait longer than under ordinary traffic.
 func areRecordsHeldUp(row flow.GroupPartition) bool {
-	p := activity.Progress(row)
-	isOld := p.AgeMs.OrZero() > activity.ReplicationDeadlines(row.Flow).StandstillMs
-	return p.Records > 0 && !p.HasAdvanced && row.TargetPartition().Known() && (p.State == lag.Stalled || isOld)
+	return links.Records(row).IsOverdue() && activity.Progress(row).Records > 0 && row.TargetPartition().Known()
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
@@ -247,11 +248,11 @@ func syncsPredateSourceTopic(row flow.GroupPartition) bool {
 	return syncs != nil && syncs.Newest.Upstream >= offsetbounds.SourceEndOrUnbounded(row)
 }
 
-// isLeftUncommitted reports whether nothing raises the group's offset to its checkpoint: group offset sync is disabled,
-// and the offset is the same in two snapshots, so no other writer (such as mm2doctor follow) changes it either.
+// isLeftUncommitted reports whether nothing raises the group's offset to its checkpoint: a restart has lost that, or group offset
+// sync is disabled and the offset is the same in two snapshots, so no other writer (such as mm2doctor follow) changes it either.
 func isLeftUncommitted(row flow.GroupPartition, targetOffset int64) bool {
 	if row.Flow.IsGroupOffsetSyncOn() != tristate.No {
-		return false
+		return links.IsLeftToRest(row)
 	}
 	if offsetbounds.KeepsUp(row) {
 		return true // follow commits its own translation, which for a held group lies below the checkpoint

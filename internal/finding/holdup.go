@@ -1,5 +1,7 @@
 package finding
 
+import "slices"
+
 // Holdup is what a group waits for, if its outcome is pending or unknown and no finding says why.
 type Holdup string
 
@@ -19,6 +21,15 @@ const (
 
 // Stops lists the holdups that suggest a stop. An earlier one would also explain the later ones.
 var Stops = []Holdup{HoldupProcess, HoldupReplication, HoldupOffsetSyncs, HoldupCheckpoints, HoldupCommits}
+
+// StopAt names the stop of a stage's job. StageNone stands for the process.
+func StopAt(stage Stage) Holdup { return Stops[stage-StageNone] }
+
+// StoppedStage is the inverse of StopAt.
+func (h Holdup) StoppedStage() (_ Stage, isStop bool) {
+	at := slices.Index(Stops, h)
+	return StageNone + Stage(at), at >= 0
+}
 
 // SuspectedStop is a job of MirrorMaker 2 that appears to have stopped, while no finding proves or explains it.
 type SuspectedStop struct {

@@ -60,25 +60,6 @@ func (model *Model) FormatCheckpoint(c snapshot.Checkpoint) string {
 	return fmt.Sprintf("%s, written %s ago", finding.FormatOffsetPair(c.Upstream, c.Downstream), finding.FormatAge(model.SnapshotEndMs-c.Time))
 }
 
-// UntouchedOnTargetSince returns the time (Unix ms) since which the group has had no members on the target and no
-// commit there for this partition. known is false if __consumer_offsets does not show that time, or if the offset has
-// expired or was deleted.
-func (row GroupPartition) UntouchedOnTargetSince() (since int64, known bool) {
-	group := row.TargetGroup().ValueOr(snapshot.Group{})
-	removed, state := group.RemovedOffsets.Get()
-	neverHadMembers := group.ProtocolType == ""
-	if state != snapshot.Known || row.ActiveOnTarget() || group.StateSince == 0 && !neverHadMembers {
-		return 0, false
-	}
-	if slices.ContainsFunc(removed, func(t snapshot.OffsetTombstone) bool {
-		return t.Topic == row.TargetTopicName && t.Partition == row.Part
-	}) {
-		return 0, false
-	}
-	stored, state := row.TargetCommit().Get()
-	return max(group.StateSince, stored.Time), state == snapshot.Absent || stored.Time > 0
-}
-
 // IsIdleOnSource reports whether the group is Empty or nonexistent on the source.
 func (row GroupPartition) IsIdleOnSource() bool {
 	g, st := LookupGroup(row.Flow.Src, row.Group).Get()

@@ -167,17 +167,6 @@ func (f *Flow) LastCheckpointTaskStartTime() (int64, bool) {
 	return f.LastTaskStartTime(CheckpointConnectorClass)
 }
 
-// CheckpointTaskJustStarted reports whether the checkpoint tasks started too recently to have emitted a checkpoint. A change of
-// task.assigned.groups counts as a start, because Connect restarts the tasks a few seconds later.
-func (f *Flow) CheckpointTaskJustStarted() bool {
-	start, ok := f.LastCheckpointTaskStartTime()
-	if ok && f.Model.SnapshotStartMs-start < f.CheckpointDeadlineMs() {
-		return true
-	}
-	given, st := f.AssignedGroups.Get()
-	return st == snapshot.Known && f.Model.SnapshotStartMs-given.Time < f.CheckpointDeadlineMs()
-}
-
 // PendingCommit returns the offset that MirrorMaker 2 will commit next, or -1: the higher of the checkpoint and the
 // translated offset.
 func (row GroupPartition) PendingCommit(sourceOffset int64) int64 {

@@ -77,7 +77,7 @@ func stateOfUnfinished(ofOffsets finding.LinkState, d outcome.Decision) finding.
 		return ofOffsets
 	case a.Status == outcome.StatusUnknown, d.Outcome == finding.OutcomeUnknown:
 		return finding.LinkUnknown
-	case a.IsLate, ofOffsets != finding.LinkOK:
+	case a.Link.IsOverdue(), a.Link.IsDelayed, ofOffsets != finding.LinkOK:
 		return finding.LinkPending
 	}
 	return finding.LinkOK

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -94,11 +94,11 @@ func checkpointNote(row flow.GroupPartition) string {
 		return "the topic is excluded"
 	case f.CheckpointSummary.Absent():
 		return "no checkpoints topic"
-	case outcome.AwaitsDiscovery(f, row.Group):
+	case links.AwaitsDiscovery(f, row.Group):
 		return "the group is not discovered yet"
 	case row.Checkpoint().Absent() && row.SyncSummary().Absent():
 		return "it needs an offset sync"
-	case offsetbounds.IsBehindItsTask(row):
+	case links.IsBehindItsTask(row):
 		return "probably stuck (KAFKA-15905)"
 	case row.Checkpoint().Known() && f.Settings().UnknownReason == nil:
 		return fmt.Sprintf("every %d s if it changes", f.CheckpointRound().Ms()/1000)
@@ -175,7 +175,7 @@ func describeRounding(row flow.GroupPartition, rounding int64) string {
 func whyUncommitted(row flow.GroupPartition, state finding.LinkState, faults Faults) string {
 	f := row.Flow
 	hasOnlyDuplicates := state == finding.LinkDegraded && faults.stateOf(finding.StageCheckpoints, finding.StageCommit) == "" &&
-		offsetbounds.IsGroupOffsetSyncProgressing(row)
+		links.Commit(row).State == links.Waiting
 	switch {
 	case row.ActiveOnTarget():
 		return "not committed: members on " + f.Target

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -155,7 +156,7 @@ func isGroupSynced(f *flow.Flow, group string) bool {
 	rows := f.PartitionsOfGroup(group)
 	return len(rows) > 0 && !slices.ContainsFunc(rows, func(row flow.GroupPartition) bool {
 		_, _, committed, behind := row.CompareTargetWithCheckpoint()
-		_, _, waits := offsetbounds.PendingCheckpoint(row, row.SourceOffset().ValueOr(-1))
+		_, waits := offsetbounds.PendingCheckpoint(row, row.SourceOffset().ValueOr(-1))
 		return row.KnownToPassCheckpointFilters() && (!committed || behind || waits)
 	})
 }
@@ -174,8 +175,7 @@ func isGroupKeepingUp(f *flow.Flow, group string, since int64) bool {
 			continue
 		}
 		checkpoint, _, isCommitted, isBehind := row.CompareTargetWithCheckpoint()
-		isPending := f.Model.SnapshotEndMs-offsetbounds.CheckpointUncommittedSince(checkpoint) <= f.GroupSyncDeadlineMs()
-		if !isCommitted || isBehind && !isPending {
+		if !isCommitted || isBehind && !links.HasCurrentOffset(row) {
 			return false
 		}
 		hasNewCheckpoint = hasNewCheckpoint || checkpoint.Time > since

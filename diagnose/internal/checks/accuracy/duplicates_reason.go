@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -39,17 +40,19 @@ func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts, 
 	}
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	switch {
+	case links.IsLeftToRest(row):
+		return syncsLostInRestart
 	case origin == finding.FromIntervals:
 		return intervals
 	case lagMax >= flow.HugeOffsetLagMax:
 		return raisedLagMax
-	case origin == "" && offsetbounds.IsCheckpointLate(row):
+	case origin == "" && links.HasOutrunCheckpoint(row):
 		return lateCheckpoint
 	case origin == "":
 		return unknownReason
 	case lacksSyncForLastRecords(row) && lagMax <= flow.DefaultOffsetLagMax:
 		return unsyncedLastRecords
-	case offsetbounds.IsOffsetSyncLate(row):
+	case links.OffsetSync(row).IsInDoubt():
 		return lateOffsetSync
 	case lagMax > flow.DefaultOffsetLagMax && parts.Rounding <= lagMax:
 		return raisedLagMax
@@ -80,7 +83,7 @@ func reasonForUnusedSync(row flow.GroupPartition) duplicatesReason {
 func lacksSyncForLastRecords(row flow.GroupPartition) bool {
 	f, newest := row.Flow, row.SyncSummary().OrZero().Newest
 	hasBug := f.PossibleReleases().SyncEmissionRules == mm2.SyncEmissionRuleSetOf(mm2.Emission341)
-	mayHaveStopped := offsetbounds.IsOffsetSyncLate(row) && f.Model.SnapshotStartMs-f.LastSyncTime() > f.OffsetFlushDeadlineMs()
+	mayHaveStopped := links.OffsetSync(row).IsInDoubt() && links.IsIdle(f, finding.StageOffsetSyncs)
 	return hasBug && row.SourceOffset().OrZero() > newest.Upstream && !mayHaveStopped
 }
 
@@ -92,11 +95,10 @@ func bugThatDropsSyncs(row flow.GroupPartition) duplicatesReason {
 		return unknownReason
 	}
 	generations := f.PossibleReleases().TranslationGenerations
-	_, mayBeFrozen := offsetbounds.MayBeFrozenByRestart(row)
 	switch {
 	case generations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0:
 		return onlyNewestSync
-	case generations&^mm2.LosesSyncsAtRestart == 0, mayBeFrozen:
+	case generations&^mm2.LosesSyncsAtRestart == 0, links.MayBeFrozenByRestart(row):
 		return syncsLostInRestart
 	}
 	return unknownReason

@@ -52,7 +52,8 @@ func usesOutdatedSync(row flow.GroupPartition) bool {
 	if row.Part < 0 || !row.KnownToPassCheckpointFilters() {
 		return false
 	}
-	_, checkpoint, isTooLow := offsetbounds.PendingCheckpoint(row, row.Checkpoint().OrZero().Upstream)
+	checkpoint := row.Checkpoint().OrZero()
+	_, isTooLow := offsetbounds.PendingCheckpoint(row, checkpoint.Upstream)
 	if !isTooLow || row.TargetOffset().ValueOr(-1) != checkpoint.Downstream {
 		return false
 	}

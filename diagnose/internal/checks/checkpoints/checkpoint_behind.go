@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -33,7 +34,7 @@ func hasPendingTranslation(model *flow.Model, s flow.CheckSubject) bool {
 	if ust == snapshot.Unknown || s.Row.SyncSummary().Unknown() {
 		return true
 	}
-	_, _, yes := offsetbounds.PendingCheckpoint(s.Row, sourceOffset)
+	_, yes := offsetbounds.PendingCheckpoint(s.Row, sourceOffset)
 	return yes && ust == snapshot.Known
 }
 
@@ -44,17 +45,17 @@ func findOverdueCheckpoint(row flow.GroupPartition) check.Problem {
 	if activity.ConnectorDownReason(row.Flow, flow.CheckpointConnectorClass) != "" {
 		return nil // a checkpoint connector that is down has its own finding (MM2D-208)
 	}
-	expected, checkpoint, sourceOffsetBefore, isOverdue := offsetbounds.OverdueCheckpoint(row)
-	if !isOverdue {
+	missed := links.MissedCheckpoint(row)
+	if missed == nil {
 		return nil
 	}
 	return overdueCheckpoint{
 		row:                row,
-		checkpoint:         checkpoint,
-		sourceOffsetBefore: sourceOffsetBefore,
-		translated:         expected.TargetOffset,
-		sync:               expected.Sync,
-		taskHasSync:        expected.Certain,
+		checkpoint:         row.Checkpoint().OrZero(),
+		sourceOffsetBefore: missed.SourceOffset,
+		translated:         missed.TargetOffset,
+		sync:               missed.Sync,
+		taskHasSync:        missed.Certain,
 	}
 }
 

@@ -4,11 +4,11 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 )
 
 var topicEmpty = check.Check{
@@ -25,7 +25,7 @@ func findEmptyCheckpointsTopic(f *flow.Flow) check.Problem {
 		return nil
 	}
 	for _, row := range f.GroupPartitions {
-		if row.Part >= 0 && outcome.IsFirstCheckpointOverdue(row, false) {
+		if row.Part >= 0 && links.Checkpoint(row).IsOverdue() {
 			return emptyCheckpointsTopic{flow: f, overdueGroup: row.Group}
 		}
 	}

@@ -2,15 +2,14 @@ package checkpoints
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -24,23 +23,10 @@ var notDiscovered = check.Check{
 // findUndiscoveredGroup reports a group that passes the filters but is not yet assigned to a checkpoint task.
 func findUndiscoveredGroup(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	f := s.Flow
-	if !outcome.AwaitsDiscovery(f, s.Group) {
+	if !links.AwaitsDiscovery(f, s.Group) {
 		return nil
 	}
-	return undiscoveredGroup{flow: f, isOverdue: isDiscoveryOverdue(f, s.Group)}
-}
-
-// isDiscoveryOverdue reports whether the checkpoint connector should have discovered the group by now. That is so if
-// the group already had a committed offset in the previous snapshot, and the connector has had time to refresh its
-// groups since. Kafka does not report the age of a group, so one snapshot cannot show this.
-func isDiscoveryOverdue(f *flow.Flow, group string) bool {
-	if f.MsSincePreviousSnapshot() <= f.GroupDiscoveryDeadlineMs() || f.Settings().UnknownReason != nil {
-		return false
-	}
-	return slices.ContainsFunc(f.PartitionsOfGroup(group), func(row flow.GroupPartition) bool {
-		before, ok := row.InPreviousSnapshot()
-		return ok && row.KnownToPassCheckpointFilters() && before.SourceOffset().ValueOr(-1) >= 0
-	})
+	return undiscoveredGroup{flow: f, isOverdue: links.IsDiscoveryLate(f, s.Group)}
 }
 
 type undiscoveredGroup struct {

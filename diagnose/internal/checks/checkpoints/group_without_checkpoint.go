@@ -4,11 +4,11 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 )
 
 var groupWithoutCheckpoint = check.Check{
@@ -20,7 +20,7 @@ var groupWithoutCheckpoint = check.Check{
 }.OnRow(findMissingCheckpoint)
 
 func findMissingCheckpoint(row flow.GroupPartition) check.Problem {
-	if !outcome.IsFirstCheckpointOverdue(row, true) {
+	if links.Checkpoint(row).State != links.Late {
 		return nil
 	}
 	return missingCheckpoint{row}

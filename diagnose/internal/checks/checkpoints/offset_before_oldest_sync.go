@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -94,10 +95,10 @@ func showsOlderSyncsInTask(row flow.GroupPartition, c snapshot.Checkpoint) bool 
 }
 
 func findProbablyFrozenOffset(row flow.GroupPartition) check.Problem {
-	loaded, mayBeFrozen := offsetbounds.MayBeFrozenByRestart(row)
-	if !mayBeFrozen {
+	if !links.MayBeFrozenByRestart(row) {
 		return nil
 	}
+	loaded, _ := links.LoadedSync(row)
 	return untranslatableOffset{row: row, sourceOffset: row.SourceOffset().OrZero(), oldestSync: loaded, hasSafeOffset: true, dependsOnRelease: true}
 }
 

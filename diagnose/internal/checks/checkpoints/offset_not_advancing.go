@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 )
 
 var notAdvancing = check.Check{
@@ -21,20 +21,19 @@ var notAdvancing = check.Check{
 // findOldCheckpoint reports a late checkpoint for which findOverdueCheckpoint lacks the facts.
 func findOldCheckpoint(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	if !offsetbounds.IsCheckpointLate(row) {
+	if !links.HasOutrunCheckpoint(row) {
 		return nil
 	}
-	_, _, _, isOverdue := offsetbounds.OverdueCheckpoint(row)
-	_, isFrozenByRestart := offsetbounds.MayBeFrozenByRestart(row)
+	isLate := links.Checkpoint(row).State == links.Late
 	isDown := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != "" || activity.MM2DownReason(f) != nil
-	if isOverdue || isDown || isFrozenByRestart && !offsetbounds.HasCheckpointStayedLate(row) {
+	if links.MissedCheckpoint(row) != nil || isDown || links.MayBeFrozenByRestart(row) && !isLate {
 		return nil // these have their own findings
 	}
 	assigned, isKnown := f.AssignedGroups.Value()
 	return oldCheckpoint{
 		row:           row,
 		hasNoTask:     isKnown && assigned.Tasks == 0 && !f.ConnectorJustStarted(flow.CheckpointConnectorClass),
-		hasStayedLate: offsetbounds.HasCheckpointStayedLate(row) && f.Settings().UnknownReason == nil,
+		hasStayedLate: isLate && f.Settings().UnknownReason == nil,
 	}
 }
 

@@ -2,7 +2,6 @@ package commit
 
 import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -32,12 +31,6 @@ const (
 // wouldBeRecommitted reports whether the next group offset sync would restore a missing target offset.
 func wouldBeRecommitted(row flow.GroupPartition) bool {
 	return row.Checkpoint().Known() && row.Flow.IsGroupOffsetSyncOn() == tristate.Yes
-}
-
-// taskJustStarted reports whether, at the given time, the checkpoint task was too new to have made its first commit.
-func taskJustStarted(f *flow.Flow, nowMs int64) bool {
-	start, known := f.LastCheckpointTaskStartTime()
-	return known && nowMs-start < repair.NextCommitWaitMs(f)
 }
 
 func syncIntervalSeconds(f *flow.Flow) int64 {

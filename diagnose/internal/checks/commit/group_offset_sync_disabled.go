@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -170,8 +171,7 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 
 // mayBeServedByAnother reports whether follow, or another writer, may advance the offset in MirrorMaker 2's place.
 func mayBeServedByAnother(row flow.GroupPartition) bool {
-	isRecent := !row.TargetOffset().Absent() && offsetbounds.IsGroupOffsetSyncProgressing(row)
-	return offsetbounds.MayCatchUp(row) || isRecent && !hasNoOtherWriter(row)
+	return offsetbounds.MayCatchUp(row) || links.HasCurrentOffset(row) && !hasNoOtherWriter(row)
 }
 
 // hasNoOtherWriter needs the group's state on both clusters, since its own consumers may be the ones that commit on the target.

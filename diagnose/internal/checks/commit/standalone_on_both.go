@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -42,7 +43,7 @@ func findStandaloneOnBoth(f *flow.Flow, group string) check.Problem {
 // and neither MirrorMaker 2 nor mm2doctor is known to have done that.
 func hasFreshCommitWithoutMembers(row flow.GroupPartition) bool {
 	f, commit := row.Flow, row.TargetCommit().OrZero()
-	isFresh := commit.Time > 0 && f.Model.SnapshotStartMs-commit.Time <= offsetbounds.MaxTransientStateMs
+	isFresh := commit.Time > 0 && f.Model.SnapshotStartMs-commit.Time <= links.MaxTransientStateMs
 	if !isFresh || f.Src.GroupHasRun(row.Group) || f.Dst.GroupHasRun(row.Group) || !row.KnownToPassCheckpointFilters() {
 		return false
 	}

@@ -9,9 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var outOfRange = check.Check{
@@ -30,10 +29,9 @@ func findOffsetBelowLogStart(row flow.GroupPartition) check.Problem {
 	if offset >= start {
 		return nil
 	}
-	if c, ok := row.Checkpoint().Value(); ok && c.Downstream >= start {
-		if row.Flow.IsGroupOffsetSyncOn() != tristate.No && !offsetbounds.IsCommitOverdue(row, c) {
-			return nil
-		}
+	commit := links.Commit(row)
+	if mayBeCommitted := commit.State != links.Off && !commit.IsOverdue(); mayBeCommitted && row.Checkpoint().OrZero().Downstream >= start {
+		return nil
 	}
 	return offsetBelowLogStart{row: row, offset: offset, start: start, end: partition.End.OrZero()}
 }

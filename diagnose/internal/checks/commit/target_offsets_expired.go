@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -46,7 +47,7 @@ func findExpiry(row flow.GroupPartition) check.Problem {
 // findExpiredOffset reports a target offset that expired because its checkpoint did not change for
 // offsets.retention.minutes. Since 3.4.1, an unchanged checkpoint is neither emitted nor committed again (KAFKA-12468).
 func findExpiredOffset(row flow.GroupPartition, retentionMs int64) check.Problem {
-	f, now := row.Flow, row.Flow.Model.SnapshotEndMs
+	f := row.Flow
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	removed, wasRemoved := findRemoval(row)
 	if !hasCheckpoint || !wasRemoved || removed.at-checkpoint.Time < retentionMs {
@@ -55,7 +56,7 @@ func findExpiredOffset(row flow.GroupPartition, retentionMs int64) check.Problem
 	if f.MayExtrapolate() {
 		return nil // these versions emit and commit every checkpoint at each interval
 	}
-	isOverdue := removed.isExact && now-removed.at > f.GroupSyncDeadlineMs() && !taskJustStarted(f, now)
+	isOverdue := removed.isExact && links.IsCommitDueSince(f, removed.at)
 	return expiredOffset{row: row, retentionMs: retentionMs, removed: removed, isRecommitOverdue: isOverdue}
 }
 
@@ -81,12 +82,8 @@ type offsetRemoval struct {
 }
 
 func findRemoval(row flow.GroupPartition) (offsetRemoval, bool) {
-	if g := row.Flow.Dst.Group(row.Group); g != nil {
-		for _, tombstone := range g.RemovedOffsets.OrZero() {
-			if tombstone.Topic == row.TargetTopicName && tombstone.Partition == row.Part {
-				return offsetRemoval{at: tombstone.Time, isExact: true}, true
-			}
-		}
+	if at, wasRemoved := links.RemovalOf(row); wasRemoved {
+		return offsetRemoval{at: at, isExact: true}, true
 	}
 	if previous, ok := row.InPreviousSnapshot(); ok && previous.TargetOffset().Known() && row.TargetOffset().Absent() {
 		return offsetRemoval{at: row.Flow.Model.SnapshotEndMs}, true

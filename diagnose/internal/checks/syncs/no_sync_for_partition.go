@@ -2,7 +2,6 @@ package syncs
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -10,9 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var noSync = check.Check{
@@ -33,15 +32,12 @@ func findMissingSync(row flow.GroupPartition) check.Problem {
 	if !row.SyncSummary().Absent() || !f.Syncs.Known() {
 		return nil // a missing offset-syncs topic has its own finding (MM2D-101)
 	}
-	if !hasTargetRecords(row) || !row.SourceOffset().Known() {
+	if links.OffsetSync(row).State != links.Late || !row.SourceOffset().Known() {
 		return nil
 	}
 	// A checkpoint proves that a sync existed, except before 3.3.0 (KAFKA-12635).
 	hadSync := row.Checkpoint().Known() && !f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24)
 	if hadSync && !offsetbounds.HasConsumedPastTargetOffset(row) {
-		return nil
-	}
-	if sourceTaskJustStarted(f) || replicationJustBegan(row) || maySyncBeQueued(row) {
 		return nil
 	}
 	return missingSync{row, hadSync || hasUsableTargetOffset(row)}
@@ -58,55 +54,6 @@ func hasUsableTargetOffset(row flow.GroupPartition) bool {
 	equalsSourceOffset := !row.Checkpoint().Absent() && c.Downstream == *start.TargetOffset && c.Upstream == c.Downstream
 	mayBeCopied := equalsSourceOffset && (row.Flow.IsReleaseBefore330() || !start.Skipped.IsZeroCount())
 	return start.Skipped.Min == 0 && start.Duplicates.Min == 0 && !mayBeCopied
-}
-
-// replicationJustBegan reports whether the partition's first offset sync may still be pending, because its oldest
-// source record is recent. If the source partition is empty, it goes by how long the target has had records.
-func replicationJustBegan(row flow.GroupPartition) bool {
-	f := row.Flow
-	firstRecord := row.SourcePartition().OrZero().FirstRecordTime
-	switch {
-	case firstRecord.Unknown():
-		return false
-	case firstRecord.Known():
-		return f.Model.SnapshotStartMs-firstRecord.OrZero() < f.OffsetFlushDeadlineMs()
-	}
-	before, ok := row.InPreviousSnapshot()
-	return !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() || !hasTargetRecords(before)
-}
-
-var firstSyncsCache flow.Cache[bool]
-
-// maySyncBeQueued reports whether the partition's first offset sync may still be in the source task's queue. That is
-// possible even if the task and the records are old, because in an initial replication a task reaches some partitions
-// only after minutes. A task queues the syncs that exceed maxSyncsInFlight (KAFKA-12558, 3.4.1). Once no more records
-// arrive, it sends only maxSyncsInFlight of them at each offset commit.
-func maySyncBeQueued(row flow.GroupPartition) bool {
-	f := row.Flow
-	if before, ok := row.InPreviousSnapshot(); ok && f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() {
-		if end, known := before.TargetLogEndOffset(); known && end == 0 || before.TargetPartition().Absent() {
-			return true
-		}
-	}
-	commitsToDrain := int64(1 + len(f.ConnectorOffsets.OrZero())/maxSyncsInFlight)
-	stored := f.LastReplicatedOffset(row.Topic, row.Part).OrZero().Time
-	if stored > 0 && f.ConnectorOffsets.Known() && f.Model.SnapshotStartMs-stored > commitsToDrain*f.OffsetFlushDeadlineMs() {
-		return false
-	}
-	return firstSyncsCache.PerFlow(f, areFirstSyncsArriving)
-}
-
-// areFirstSyncsArriving reports whether some partition got its first offset sync within the last two offset commits of
-// the source connector. If the offset-syncs topic has lost records or was recreated, a partition's oldest sync may not
-// be its first. It then counts as the first only if its downstream offset is 0.
-func areFirstSyncsArriving(f *flow.Flow) bool {
-	syncs := f.Syncs.OrZero()
-	firstCheckpoint := f.CheckpointSummary.OrZero().FirstRecordTime
-	isComplete := syncs.Records == syncs.End && (firstCheckpoint == 0 || firstCheckpoint >= syncs.FirstRecordTime)
-	return slices.ContainsFunc(syncs.Partitions, func(p snapshot.PartitionSyncs) bool {
-		isFirst := isComplete || p.Oldest.Downstream == 0
-		return isFirst && p.Oldest.Time > 0 && f.Model.SnapshotStartMs-p.Oldest.Time < f.OffsetFlushDeadlineMs()
-	})
 }
 
 func (p missingSync) Finding() *finding.Finding {

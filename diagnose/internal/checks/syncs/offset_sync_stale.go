@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -23,10 +24,6 @@ var stale = check.Check{
 	SkipReason:            overdueSyncUnknownReason,
 	RequiredForVerdict:    true,
 }.OnRow(findOverdueSync)
-
-// maxSyncsInFlight is the number of offset syncs that a source task can have in flight. Further syncs wait for the
-// next offset commit.
-const maxSyncsInFlight = 10
 
 // overdueSync describes records that were replicated before the previous snapshot and still have no offset sync.
 type overdueSync struct {
@@ -83,7 +80,7 @@ func recordsWithoutSync(row flow.GroupPartition) (newest snapshot.Sync, n int64,
 	if !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() {
 		return newest, 0, nil
 	}
-	if activity.SourceConnectorDownReason(row.SourceConnector()) != "" || sourceTaskJustStarted(f) {
+	if activity.SourceConnectorDownReason(row.SourceConnector()) != "" || links.AwaitsFirstFlush(f) {
 		return newest, 0, nil
 	}
 	syncs, syncsBefore := row.SyncSummary().OrZero(), before.SyncSummary().OrZero()
@@ -133,7 +130,7 @@ func (p overdueSync) Finding() *finding.Finding {
 		return fd
 	}
 	fd.Cause += ", and also each time the source connector stores its offsets"
-	if n := len(f.Syncs.OrZero().Partitions); n > maxSyncsInFlight {
+	if n := len(f.Syncs.OrZero().Partitions); n > links.MaxSyncsInFlight {
 		fd.Severity = finding.Info
 		fd.Cause += fmt.Sprintf(". With %s partitions, an offset sync may be several offset flushes late, because "+
 			"only ten are sent at a time", finding.FormatCount(n))

@@ -49,13 +49,6 @@ func isNewerThanSyncsTopic(f *flow.Flow, t snapshot.TopicLocation) bool {
 	return t.LastRecordTime > syncsTopicOf(f).LastRecordTime+f.OffsetFlushDeadlineMs()
 }
 
-// sourceTaskJustStarted reports whether the source task started so recently that it may not have committed its offsets
-// to Connect yet. Offset syncs that the task could not send at once are written only at that commit.
-func sourceTaskJustStarted(f *flow.Flow) bool {
-	start, ok := f.LastSourceTaskStartTime()
-	return ok && f.Model.SnapshotEndMs-start < f.OffsetFlushDeadlineMs()
-}
-
 // thenSetExactOffsets returns step, followed by the steps that set the offsets of all groups by comparing records.
 func thenSetExactOffsets(f *flow.Flow, step repair.Step) []repair.Step {
 	return append([]repair.Step{step}, repair.SetExactOffsetsSteps(f, f.GroupPartitions)...)

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -113,7 +114,7 @@ func isCheckpointDueSince(row flow.GroupPartition, start int64) bool {
 	if !row.IsAssignedToCheckpointTask().OrZero() || justAssigned {
 		return false
 	}
-	if expected, _, _, isOverdue := offsetbounds.OverdueCheckpoint(row); isOverdue && expected.Certain {
+	if missed := links.MissedCheckpoint(row); missed != nil && missed.Certain {
 		return true
 	}
 	generations := f.PossibleReleases().TranslationGenerations

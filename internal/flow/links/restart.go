@@ -1,0 +1,95 @@
+package links
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// Up to 3.7.0, a checkpoint task that starts loads only the newest offset sync, and none of its earlier checkpoints. For a group
+// below that offset sync, it then writes no checkpoint, and does not commit the last one (KAFKA-15905).
+
+func mayLoseSyncsAtRestart(f *flow.Flow) bool {
+	return f.PossibleReleases().TranslationGenerations&mm2.LosesSyncsAtRestart != 0
+}
+
+func losesSyncsAtRestart(f *flow.Flow) bool {
+	return f.PossibleReleases().TranslationGenerations&^mm2.LosesSyncsAtRestart == 0
+}
+
+// LoadedSync returns the only offset sync that such a task has loaded, and whether the group is below it.
+func LoadedSync(row flow.GroupPartition) (_ snapshot.Sync, isGroupBelow bool) {
+	translated := flow.TranslatorForGeneration(row.Flow, mm2.Gen352, row.SyncSummary().OrZero()).Translate(row.SourceOffset().OrZero())
+	return translated.OldestSync, translated.Known && translated.Untranslatable
+}
+
+// IsCheckpointForgotten reports whether a checkpoint is uncommitted just as that bug would leave it.
+func IsCheckpointForgotten(row flow.GroupPartition) bool {
+	start, isStartKnown := row.Flow.LastCheckpointTaskStartTime()
+	if !isStartKnown || !isUncommittedBelowNewestSync(row) || row.Checkpoint().OrZero().Time >= start {
+		return false
+	}
+	_, isBelow := LoadedSync(row)
+	return isBelow
+}
+
+// MayBeForgotten is like IsCheckpointForgotten, but allows for a task whose start time is unknown.
+func MayBeForgotten(row flow.GroupPartition) bool {
+	f := row.Flow
+	_, isStartKnown := f.LastCheckpointTaskStartTime()
+	isOld := msSince(f, row.CheckpointTime()) > f.CheckpointDeadlineMs()
+	return IsCheckpointForgotten(row) || !isStartKnown && isOld && isUncommittedBelowNewestSync(row)
+}
+
+func isUncommittedBelowNewestSync(row flow.GroupPartition) bool {
+	f, syncs := row.Flow, row.SyncSummary().OrZero()
+	isBelowNewestSync := syncs != nil && row.SourceOffset().ValueOr(flow.UnboundedOffset) < syncs.Newest.Upstream
+	return mayLoseSyncsAtRestart(f) && isBelowNewestSync && flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row})
+}
+
+// IsLeftToRest reports whether a task that commits for other groups has forgotten the group's checkpoint. That ends when the group
+// passes the loaded offset sync. If the release may be free of the bug, a group without any offset is not given that excuse.
+func IsLeftToRest(row flow.GroupPartition) bool {
+	f := row.Flow
+	isExplained := row.TargetOffset().Known() || losesSyncsAtRestart(f)
+	return isExplained && IsCheckpointForgotten(row) && isCommitting(f) && lastCommitTime(f) > lastStart(f).OrZero()
+}
+
+// MayBeFrozenByRestart reports whether the group's checkpoint stands where that bug would leave it, if the release is not known:
+// the restarted task has written others, and with all offset syncs it would have advanced this one too.
+func MayBeFrozenByRestart(row flow.GroupPartition) bool {
+	f, checkpoint, syncs := row.Flow, row.Checkpoint().OrZero(), row.SyncSummary().OrZero()
+	start, isStartKnown := f.LastCheckpointTaskStartTime()
+	wasPassedOver := isStartKnown && checkpoint.Time < start && start < f.LastCheckpointTime()
+	if syncs == nil || !mayLoseSyncsAtRestart(f) || !wasPassedOver || !offsetbounds.HasConsumedPastTargetOffset(row) {
+		return false
+	}
+	_, isBelow := LoadedSync(row)
+	fixed := flow.TranslatorForGeneration(f, mm2.Gen371, syncs).Translate(row.SourceOffset().OrZero())
+	return isBelow && fixed.Known && fixed.TargetOffset > checkpoint.Downstream
+}
+
+// MayLagBehindLoadedSyncs reports whether that bug is a possible reason why a group lacks a checkpoint.
+func MayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
+	f, syncs := row.Flow, row.SyncSummary().OrZero()
+	isBelowNewestSync := syncs != nil && syncs.Newest.Upstream > row.SourceOffset().OrZero()
+	return mayLoseSyncsAtRestart(f) && isBelowNewestSync && row.Checkpoint().Absent() && f.LastCheckpointTime() != 0
+}
+
+// IsBehindItsTask reports whether a group lacks a checkpoint as that bug would have it, although the task's start time is
+// unknown. The group is below an offset sync that is older than a checkpoint's deadline: a task that started since has nothing
+// older, and one that holds an older sync would have used it by now.
+func IsBehindItsTask(row flow.GroupPartition) bool {
+	f, offset := row.Flow, row.SourceOffset().OrZero()
+	isInLog := offset >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
+	if !losesSyncsAtRestart(f) || !isInLog || !row.IsAssignedToCheckpointTask().OrZero() || !MayLagBehindLoadedSyncs(row) {
+		return false
+	}
+	return slices.ContainsFunc(flow.SyncsSinceLastRewind(row.SyncSummary().OrZero()), func(s syncstore.Sync) bool {
+		return s.Upstream > offset && msSince(f, s.Time) > f.CheckpointDeadlineMs()
+	})
+}
