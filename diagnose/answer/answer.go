@@ -15,7 +15,9 @@ type Answer struct {
 	Rows []Row // the worst first
 	// Faults are the warnings and errors that no row has, the gravest first.
 	Faults []*finding.Finding
-	// Lead is what the headline, the cause and the fix are about. It is nil if nothing is known to be wrong, or if Stop is set.
+	// Causes are the independent findings that need a fix, the worst first.
+	Causes []*finding.Finding
+	// Lead is the first cause, which the headline is about. It is nil if nothing is known to be wrong, or if Stop is set.
 	Lead *finding.Finding
 	// Stop is the report's suspected stop, if that takes the place of Lead.
 	Stop *finding.SuspectedStop
@@ -36,10 +38,11 @@ func Of(r *finding.Report) *Answer {
 			a.Faults = append(a.Faults, f)
 		}
 	}
+	a.Causes = a.causesAmong(r.Findings)
 	if r.SuspectedStop != nil && !a.outranksSuspectedStop(r.Findings) {
 		a.Stop = r.SuspectedStop
-	} else if len(r.Findings) > 0 {
-		a.Lead = a.leadAmong(r.Findings)
+	} else if len(a.Causes) > 0 {
+		a.Lead = a.Causes[0]
 	}
 	return a
 }
@@ -91,38 +94,6 @@ func (a *Answer) IsPending(r *finding.Report) bool {
 func (a *Answer) IsOnlyPending(isConfirmed bool) bool {
 	others := Answer{Faults: a.Faults, Rows: slices.DeleteFunc(slices.Clone(a.Rows), func(row Row) bool { return row.State == Pending })}
 	return len(others.Rows) < len(a.Rows) && others.Verdict(isConfirmed) == finding.VerdictHealthy
-}
-
-// leadAmong returns the finding of the worst row, unless a fault of the flow matters more.
-func (a *Answer) leadAmong(findings []finding.Finding) *finding.Finding {
-	gravest := &findings[0]
-	switch {
-	case gravest.IsAboutConnection(), gravest.ComesFirst && gravest.Severity > finding.Info:
-		return gravest
-	case gravest.Severity == finding.Info:
-		return nil
-	}
-	at := slices.IndexFunc(a.Rows, func(row Row) bool { return row.Finding != nil })
-	if at < 0 {
-		return gravest
-	}
-	worst := a.Rows[at]
-	// A stop raises no offset, so its fix would leave the skip.
-	isOwnSkip := (worst.Effect == Skips || worst.Effect == MaySkip) && worst.Finding.Subject.Group != "" && !isOfWholeFlow(worst.Finding)
-	if isOwnSkip && (isOfWholeFlow(gravest) || a.RowOf(gravest) != nil) {
-		return worst.Finding
-	}
-	for i := range findings {
-		if f := &findings[i]; f.Severity == gravest.Severity && a.HoldsUpFlow(f) {
-			return f
-		}
-	}
-	// A fault that is no group's, such as stalled replication, comes before what may follow from it.
-	isAsGrave, isOfFlow := worst.Finding.Severity == gravest.Severity, gravest.Subject.Group == ""
-	if isInRows := a.RowOf(gravest) != nil; isInRows || isAsGrave && (!isOfFlow || worst.Harm == LosesRecords) {
-		return worst.Finding
-	}
-	return gravest
 }
 
 // HoldsUpFlow reports whether a finding is the one cause of all that groups suffer at once.

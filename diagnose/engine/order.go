@@ -66,6 +66,15 @@ func (r *reported) urgency(hasLoss map[lossKey]bool) urgency {
 	return hasImpact
 }
 
+// concernsGroups reports whether a finding or one of its consequences is about a group or a partition that it consumes, or
+// stops the flow for all groups.
+func (r *reported) concernsGroups() bool {
+	isOfGroup := func(c *candidate) bool { return c.finding.Subject.Group != "" || c.subject.Row.IsSet() }
+	return r.ComesFirst || slices.ContainsFunc(r.merged, func(c *candidate) bool {
+		return isOfGroup(c) || slices.ContainsFunc(c.effects, isOfGroup) || c.subject.Flow != nil && c.stopsFlow()
+	})
+}
+
 // strengthInLog orders the findings that only report the log, so that a cause comes before its effects.
 func (c *candidate) strengthInLog() strength {
 	switch {
@@ -83,6 +92,7 @@ func (c *candidate) strengthInLog() strength {
 func sortFindings(all []*reported, hasLoss map[lossKey]bool) {
 	for _, r := range all {
 		r.ComesFirst = r.urgency(hasLoss) <= stopsFirstStep
+		r.IsBackground = r.Severity == finding.Warning && (r.urgency(hasLoss) >= mayHaveImpact || !r.concernsGroups())
 	}
 	slices.SortStableFunc(all, func(a, b *reported) int {
 		return cmp.Or(

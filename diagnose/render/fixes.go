@@ -1,29 +1,16 @@
 package render
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// applicableFixes returns the fixes of f that suit the way MirrorMaker 2 is deployed or, if none does, its first fix.
-func (p *printer) applicableFixes(f *finding.Finding) (fixes []*finding.Fix) {
-	var mode mm2.DeploymentMode
-	for _, info := range p.report.Flows {
-		if info.Name == f.Flow || len(p.report.Flows) == 1 {
-			mode = info.Mode
-		}
-	}
-	for i := range f.Fixes {
-		if x := &f.Fixes[i]; x.Mode == mode || x.Mode == mm2.ModeKafka || x.Mode == "" {
-			fixes = append(fixes, x)
-		}
-	}
-	if len(fixes) == 0 && len(f.Fixes) > 0 {
-		return []*finding.Fix{&f.Fixes[0]}
-	}
-	return fixes
+func (p *printer) applicableFixes(f *finding.Finding) []*finding.Fix {
+	return answer.ApplicableFixes(p.report, f)
 }
 
 // LeadingFix returns the fix that the text report leads with, or nil, and one line that names the problem it solves.
@@ -33,7 +20,59 @@ func LeadingFix(r *finding.Report) (fix *finding.Fix, problem string) {
 	if f == nil || len(f.Fixes) == 0 {
 		return nil, ""
 	}
-	return p.applicableFixes(f)[0], strings.TrimPrefix(f.Flow+": ", ": ") + p.answer.Headline(f) + " (" + f.ID + ")"
+	return p.applicableFixes(f)[0], p.nameProblem(f)
+}
+
+func (p *printer) nameProblem(f *finding.Finding) string {
+	return strings.TrimPrefix(f.Flow+": ", ": ") + p.answer.Headline(f) + " (" + f.ID + ")"
+}
+
+// FixOfScreen returns all fixes of the first screen as one, or nil, and the problems that they solve. Beside others, a fix
+// without steps becomes a step that a person carries out.
+func FixOfScreen(r *finding.Report) (fix *finding.Fix, problems string) {
+	p := newPrinter(r, Options{})
+	var names []string
+	for _, remedy := range p.remedies {
+		for _, f := range remedy.Causes {
+			if remedy.Fix != nil {
+				names = append(names, p.nameProblem(f))
+			}
+		}
+	}
+	return inSequence(p.shownFixes()), strings.Join(names, "; ")
+}
+
+func (p *printer) shownFixes() (fixes []*finding.Fix) {
+	for _, remedy := range p.remedies {
+		if remedy.Fix != nil {
+			fixes = append(fixes, remedy.Fix)
+		}
+	}
+	return fixes
+}
+
+func inSequence(fixes []*finding.Fix) *finding.Fix {
+	switch len(fixes) {
+	case 0:
+		return nil
+	case 1:
+		return fixes[0]
+	}
+	all := &finding.Fix{Mode: fixes[0].Mode}
+	hasSteps := false
+	for _, x := range fixes {
+		steps := slices.DeleteFunc(slices.Clone(x.Steps), func(step finding.FixStep) bool { return step.IsVerification })
+		if hasSteps = hasSteps || len(steps) > 0; len(steps) == 0 {
+			steps = []finding.FixStep{{Text: x.Text}}
+		}
+		all.Text, all.Steps = joinSentences(all.Text, x.Text), append(all.Steps, steps...)
+		all.WaitSeconds, all.Reminders = max(all.WaitSeconds, x.WaitSeconds), append(all.Reminders, x.Reminders...)
+		all.Afterwards = cmp.Or(all.Afterwards, x.Afterwards)
+	}
+	if !hasSteps {
+		all.Steps = nil
+	}
+	return all
 }
 
 func (p *printer) printFixes(f *finding.Finding) {

@@ -29,6 +29,8 @@ type statement struct {
 	text    string
 	steps   *finding.Fix // printed below the text; it may be nil
 	command string       // printed last
+	// isApart keeps the label, although the statement before has the same.
+	isApart bool
 }
 
 // statements collects them in their order, and drops those that say nothing.
@@ -38,7 +40,7 @@ func (s *statements) add(x statement) {
 	if x.text == "" && x.steps == nil && x.command == "" {
 		return
 	}
-	if x.label != term.LabelOr && x.label == s.lastLabel() {
+	if x.label != term.LabelOr && !x.isApart && x.label == s.lastLabel() {
 		x.label = ""
 	}
 	*s = append(*s, x)
@@ -59,10 +61,10 @@ func (p *printer) overview() *overview {
 	o := &overview{headline: p.headline(), tables: p.rowTables()}
 	o.word, o.state = p.verdictWord()
 	var s statements
-	if lead := p.answer.Lead; lead != nil {
+	if p.answer.Lead != nil {
 		p.sayStopBesideLead(&s)
-		p.sayCause(&s, lead)
-		p.sayFixes(&s, lead)
+		p.sayRemedies(&s)
+		s.add(p.verification())
 		p.sayQuestionOfRow(&s)
 	} else {
 		p.sayOpenQuestion(&s)

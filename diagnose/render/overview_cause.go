@@ -12,16 +12,37 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// sayCause gives the evidence for a finding, and its consequence unless a row shows that.
-func (p *printer) sayCause(s *statements, f *finding.Finding) {
+// sayCauses takes the causes of one fix. It speaks of a mistake once, however many findings its groups have.
+func (p *printer) sayCauses(s *statements, causes []*finding.Finding) {
+	for rest := slices.Clone(causes); len(rest) > 0; {
+		f := rest[0]
+		var otherGroups []string
+		rest = slices.DeleteFunc(rest, func(other *finding.Finding) bool {
+			if group := other.Subject.Group; group != f.Subject.Group && answer.IsSameMistake(f, other) {
+				otherGroups = appendUnique(otherGroups, group)
+				return true
+			}
+			isOfSameGroup := f.Subject.Group != "" && f.Subject.Group == other.Subject.Group && f.Flow == other.Flow
+			return other == f || other.ID == f.ID && isOfSameGroup && f.Subject.Partition != nil // in another partition
+		})
+		p.sayCause(s, f, otherGroups)
+	}
+}
+
+// sayCause gives the evidence for a finding, and its consequence unless a row shows that. otherGroups have the same cause.
+func (p *printer) sayCause(s *statements, f *finding.Finding, otherGroups []string) {
 	cause := p.placeOf(f) + f.Cause
+	if f != p.answer.Lead { // the headline names that one
+		cause = p.nameCause(f) + ": " + cause
+	}
 	if unnamed := slices.DeleteFunc(slices.Clone(f.Bugs), func(bug string) bool { return strings.Contains(cause, bug) }); len(unnamed) > 0 {
 		cause = joinSentences(cause, "See "+joinFirst(p.Screen, unnamed, 3))
 	}
 	if !p.showsHarmOf(f) {
 		cause = joinSentences(cause, f.Consequence)
 	}
-	s.say(term.LabelCause, p.prose(withFullStop(cause)))
+	cause = joinSentences(cause, withPrefix("The same holds for ", joinFirst(p.Screen, otherGroups, maxGroupsOfCause)))
+	s.add(statement{label: term.LabelCause, text: p.prose(withFullStop(cause)), isApart: true})
 	// The text of a connection's error is the only evidence. The address alone adds nothing.
 	isOnlyEvidence := f.IsAboutConnection() && !(p.showsTargetViews() && len(f.Observed) == 1)
 	isOpenPaste := p.needsClues() || p.report.PastedInputs.IsOffline() && p.report.Summary.Verdict != finding.VerdictBroken
@@ -33,6 +54,28 @@ func (p *printer) sayCause(s *statements, f *finding.Finding) {
 		s.say(term.LabelCause, fileLocation(p.Screen, f.CausedBy[i].Subjects[0])+": "+p.prose(f.CausedBy[i].Cause))
 	}
 	p.sayClues(s, f.Recurring, f.Suspect)
+}
+
+// hasCause reports whether the first screen gives the cause of a finding.
+func (p *printer) hasCause(f *finding.Finding) bool {
+	return slices.ContainsFunc(p.remedies, func(remedy answer.Remedy) bool { return slices.Contains(remedy.Causes, f) })
+}
+
+const maxGroupsOfCause = 2
+
+// nameCause returns a text such as "MM2D-203 (billing)". It adds the flow, unless the headline has that.
+func (p *printer) nameCause(f *finding.Finding) string {
+	name := codeOf(f)
+	if lead := p.answer.Lead; f.Flow != "" && len(p.busyFlows()) > 1 && (lead == nil || lead.Flow != f.Flow) {
+		name += " in " + f.Flow
+	}
+	if groups := p.answer.GroupsOf(f); len(groups) > 0 {
+		name += " (" + joinFirst(p.Screen, groups, maxGroupsOfCause) + ")"
+	}
+	if f.IsLikely {
+		name += ", probably"
+	}
+	return name
 }
 
 // placeOf says which line of a file a cause speaks of, since the headline has no room for it.
@@ -83,9 +126,14 @@ func (p *printer) sayOpenQuestion(s *statements) {
 	case q == nil && wait != "":
 		s.say(term.LabelFix, "Wait, and do not fail over yet: MirrorMaker 2 still has work to do.")
 	}
+	if len(p.remedies) > 0 { // they stand beside a suspected stop
+		p.sayRemedies(s)
+	}
 	switch {
 	case q != nil:
 		s.add(statement{label: term.LabelVerify, text: p.prose(q.Advice), command: q.Command})
+	case len(p.remedies) > 0:
+		s.add(p.verification())
 	case p.recordsCommand() != "":
 		s.add(statement{label: term.LabelVerify, command: p.recordsCommand()})
 	case down >= 0:

@@ -35,41 +35,36 @@ func (p *printer) recordsCommand() string {
 	return withRecords(p.opts.RerunCommand)
 }
 
-// verifyCommand returns the command with which the user checks that the finding's first fix has worked, or "".
-func (p *printer) verifyCommand(f *finding.Finding) string {
-	fixes := p.applicableFixes(f)
-	if p.opts.RerunCommand == "" || len(fixes) == 0 {
+// verifyCommand returns the command with which the user checks that the fixes have worked, or "". It looks at everything that
+// this run has looked at, since a narrower one would call the rest healthy.
+func (p *printer) verifyCommand(fixes []*finding.Fix) string {
+	command := p.opts.RerunCommand
+	if command == "" || len(fixes) == 0 {
 		return ""
 	}
-	fix, command := fixes[0], p.rerunCommand(f)
-	if fix.NewInput != "" {
-		command += " " + finding.ShellQuote(fix.NewInput)
+	var inputs []string
+	for _, fix := range fixes {
+		inputs = appendUnique(inputs, fix.NewInput)
 	}
-	if setsExactOffsets(fix) && !p.opts.HasComparedRecords {
+	for _, input := range inputs {
+		command += " " + finding.ShellQuote(input)
+	}
+	if slices.ContainsFunc(fixes, setsExactOffsets) && !p.opts.HasComparedRecords {
 		command = withRecords(command)
 	}
-	if fix.WaitSeconds > 0 {
-		command += "   # after " + finding.FormatAge(int64(fix.WaitSeconds)*1000)
-	}
-	return command
+	return command + withPrefix("   # after ", longestWait(fixes))
 }
 
-// rerunCommand returns the command line that repeats this diagnosis. It adds --group if the finding concerns a single group.
-func (p *printer) rerunCommand(f *finding.Finding) string {
-	isOfOneGroup := hasSingleGroup(f) && !p.answer.HoldsUpFlow(f) && f.Kind != finding.KindQuestion // its answer may put the group out of scope
-	if g := f.Subject.Group; g != "" && isOfOneGroup && !strings.Contains(p.opts.RerunCommand, " --group ") {
-		return p.opts.RerunCommand + " --group " + finding.ShellQuote(g)
+// longestWait returns "" if all fixes take effect at once.
+func longestWait(fixes []*finding.Fix) string {
+	seconds := 0
+	for _, fix := range fixes {
+		seconds = max(seconds, fix.WaitSeconds)
 	}
-	return p.opts.RerunCommand
-}
-
-func hasSingleGroup(f *finding.Finding) bool {
-	for _, s := range f.Subjects {
-		if s.Group != f.Subject.Group {
-			return false
-		}
+	if seconds == 0 {
+		return ""
 	}
-	return f.SubjectCount <= max(1, len(f.Subjects))
+	return finding.FormatAge(int64(seconds) * 1000)
 }
 
 // withRecords returns the command with --records, in place of its opposite.

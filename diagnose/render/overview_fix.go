@@ -13,33 +13,56 @@ import (
 
 const scriptFlag = "-o script=fix.sh"
 
-// sayFixes gives the leading fix in full, what else could be done, and how to verify the result.
-func (p *printer) sayFixes(s *statements, f *finding.Finding) {
-	fixes := p.applicableFixes(f)
-	if len(fixes) == 0 {
-		p.sayWorkaround(s)
-		s.add(statement{label: term.LabelVerify, command: p.recordsCommand()})
-		return
-	}
-	p.sayLeadingFix(s, fixes[0])
-	s.say(term.LabelOr, p.prose(fixes[0].Parts.Alternative))
-	// A workaround would need the source, and must not be taken before the question of production is answered.
-	isOpenChoice := len(fixes) > 1 && (FailoverAdviceIn(f) != "" || answersProduction(fixes[1]))
-	row := p.answer.RowOf(f)
-	isAnotherWay := row != nil && row.Harm != answer.LosesRecords && !setsExactOffsets(fixes[0]) // the fix of a skip sets the offsets
-	offersWorkaround := p.report.Workaround != nil && isAnotherWay && !isOpenChoice
-	for i, x := range fixes[1:] {
-		if isWorkaround := offersWorkaround && setsExactOffsets(x); p.showsAllCommands || i == 0 && !isWorkaround {
-			s.add(p.alternative(f, x))
+// sayRemedies gives each cause with its fix, and then what serves all of them.
+func (p *printer) sayRemedies(s *statements) {
+	offersWorkaround := p.offersWorkaround()
+	for i, remedy := range p.remedies {
+		p.sayCauses(s, remedy.Causes)
+		if remedy.Fix == nil {
+			continue
 		}
+		p.sayFix(s, remedy.Fix)
+		if i == p.lastScriptedRemedy() {
+			p.sayScript(s)
+		}
+		p.sayAlternatives(s, remedy, offersWorkaround)
 	}
 	if offersWorkaround {
 		p.sayWorkaround(s)
 	}
-	s.add(p.verification(f, fixes[0]))
 }
 
-func (p *printer) sayLeadingFix(s *statements, x *finding.Fix) {
+// sayAlternatives gives the second fix of each cause, unless the workaround does the same.
+func (p *printer) sayAlternatives(s *statements, remedy answer.Remedy, offersWorkaround bool) {
+	s.say(term.LabelOr, p.prose(remedy.Fix.Parts.Alternative))
+	for _, f := range remedy.Causes {
+		for i, x := range p.applicableFixes(f)[1:] {
+			or := p.alternative(f, x)
+			isSaid := slices.ContainsFunc(*s, func(said statement) bool { return said.text == or.text })
+			if isWorkaround := offersWorkaround && setsExactOffsets(x); !isSaid && (p.showsAllCommands || i == 0 && !isWorkaround) {
+				s.add(or)
+			}
+		}
+	}
+}
+
+// offersWorkaround reports whether setting the offsets is another way out than the fixes.
+func (p *printer) offersWorkaround() bool {
+	isAnotherWay := false
+	for _, remedy := range p.remedies {
+		for _, f := range remedy.Causes {
+			// A workaround would need the source, and must not be taken before the question of production is answered.
+			if fixes := p.applicableFixes(f); len(fixes) > 1 && (FailoverAdviceIn(f) != "" || answersProduction(fixes[1])) {
+				return false
+			}
+			row := p.answer.RowOf(f) // the fix of a skip sets the offsets
+			isAnotherWay = isAnotherWay || remedy.Fix == nil || row != nil && row.Harm != answer.LosesRecords && !setsExactOffsets(remedy.Fix)
+		}
+	}
+	return p.report.Workaround != nil && isAnotherWay
+}
+
+func (p *printer) sayFix(s *statements, x *finding.Fix) {
 	text := x.TextWithout(x.Parts.Alternative)
 	switch rest, hasParaphrase := strings.CutPrefix(text, x.Parts.Paraphrase); {
 	case len(x.Steps) == 0, p.isSaidWithoutSteps(x):
@@ -50,13 +73,28 @@ func (p *printer) sayLeadingFix(s *statements, x *finding.Fix) {
 	default:
 		s.add(statement{label: term.LabelFix, text: p.prose(x.TextWithout(x.Parts.Alternative, x.Parts.Confirmation)), steps: x})
 	}
-	switch {
-	case !isShownAsScript(x) || p.showsAllCommands:
-	case p.opts.SameInputCommand == "":
-		s.say(term.LabelFix, "For a script with these steps, give the same input again, and add "+nbsp(scriptFlag))
-	default:
-		s.add(statement{label: term.LabelFix, command: p.opts.SameInputCommand + " " + scriptFlag + "   # as a script"})
+}
+
+// lastScriptedRemedy returns the index of the last fix whose commands only the script has, or -1.
+func (p *printer) lastScriptedRemedy() int {
+	for i, remedy := range slices.Backward(p.remedies) {
+		if remedy.Fix != nil && isShownAsScript(remedy.Fix) && !p.showsAllCommands {
+			return i
+		}
 	}
+	return -1
+}
+
+func (p *printer) sayScript(s *statements) {
+	steps, comment := "these steps", "as a script"
+	if len(p.shownFixes()) > 1 {
+		steps, comment = "the steps of all fixes", "all fixes as a script"
+	}
+	if p.opts.SameInputCommand == "" {
+		s.say(term.LabelFix, "For a script with "+steps+", give the same input again, and add "+nbsp(scriptFlag))
+		return
+	}
+	s.add(statement{label: term.LabelFix, command: p.opts.SameInputCommand + " " + scriptFlag + "   # " + comment})
 }
 
 // isSaidWithoutSteps reports whether the only step of a fix adds nothing to its text and to the verification.
@@ -77,16 +115,23 @@ func isShownAsScript(x *finding.Fix) bool {
 	return x.NeedsScript() || slices.ContainsFunc(commands, isTooLong) || len(commands) > maxPlainCommands || len(x.Steps) > maxListedSteps
 }
 
-func (p *printer) verification(f *finding.Finding, x *finding.Fix) statement {
-	if command := p.verifyCommand(f); command != "" {
-		return statement{label: term.LabelVerify, command: command}
-	}
-	if p.asksForPaste() {
+// verification says how to see that all fixes have worked.
+func (p *printer) verification() statement {
+	fixes := p.shownFixes()
+	switch {
+	case len(fixes) == 0:
+		return statement{label: term.LabelVerify, command: p.recordsCommand()}
+	case p.opts.RerunCommand != "":
+		return statement{label: term.LabelVerify, command: p.verifyCommand(fixes)}
+	case p.asksForPaste():
 		return statement{}
 	}
-	text := "Run mm2doctor diagnose on new data"
-	if x.WaitSeconds > 0 {
-		text += ", " + finding.FormatAge(int64(x.WaitSeconds)*1000) + " after the fix"
+	text, last := "Run mm2doctor diagnose on new data", "the fix"
+	if len(fixes) > 1 {
+		last = "the last fix"
+	}
+	if wait := longestWait(fixes); wait != "" {
+		text += ", " + wait + " after " + last
 	}
 	return statement{label: term.LabelVerify, text: text + "."}
 }

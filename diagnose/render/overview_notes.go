@@ -17,7 +17,7 @@ const maxOtherFindings = 4
 
 // sayNotes adds what the headline is not about. Beside a fault, that is only what needs an action or may lose records.
 func (p *printer) sayNotes(s *statements) {
-	notes := slices.Concat(p.describeOtherFaults(), p.describeWaysToOtherRows(), p.describeTargetViews())
+	notes := slices.Concat(p.describeOtherFaults(), p.describeOtherRows(), p.describeTargetViews())
 	if lead := p.answer.Lead; lead != nil {
 		if records := p.flowNamed(lead.Flow).Records; records != nil && records.LagRecords.OrZero() > 0 { // no row shows the lag
 			notes = append(notes, records.DescribeLag())
@@ -38,26 +38,33 @@ func (p *printer) sayNotes(s *statements) {
 	}
 }
 
-// describeOtherFaults names each kind of warning and error that neither the headline nor a row has.
+// describeOtherFaults gives a line to each kind of warning and error that has no Cause on the screen.
 func (p *printer) describeOtherFaults() (notes []string) {
 	if p.needsClues() && len(p.report.Findings) <= maxOtherFindings { // each gets a note with its evidence
 		return nil
 	}
+	for rest := slices.Clone(p.postponed); len(rest) > 0; {
+		f, before := rest[0], len(rest)
+		rest = slices.DeleteFunc(rest, func(other *finding.Finding) bool { return answer.IsSameMistake(f, other) })
+		note := p.describeOtherFault(f)
+		if more := before - len(rest) - 1; more > 0 {
+			note += ", and " + finding.FormatCount(more) + " more like it"
+		}
+		notes = append(notes, note)
+	}
 	type kind struct{ flow, id string }
 	isNamed := map[kind]bool{}
-	if lead := p.answer.Lead; lead != nil {
-		isNamed[kind{lead.Flow, lead.ID}] = true
+	for _, f := range p.answer.Causes {
+		isNamed[kind{f.Flow, f.ID}] = p.hasCause(f) || slices.Contains(p.postponed, f)
 	}
 	unnamed := 0
 	for _, f := range p.answer.Faults {
 		switch {
 		case isNamed[kind{f.Flow, f.ID}]:
-		case len(notes) == maxOtherFindings:
+		case len(notes) >= maxOtherFindings:
 			unnamed++
-		case len(p.busyFlows()) > 1 && f.Flow != "":
-			notes = append(notes, fmt.Sprintf("Another %s, in %s: %s", f.Severity, f.Flow, p.headlineOf(f)))
 		default:
-			notes = append(notes, fmt.Sprintf("Another %s: %s", f.Severity, p.headlineOf(f)))
+			notes = append(notes, p.describeOtherFault(f))
 		}
 		isNamed[kind{f.Flow, f.ID}] = true
 	}
@@ -67,27 +74,21 @@ func (p *printer) describeOtherFaults() (notes []string) {
 	return notes
 }
 
-// describeWaysToOtherRows says how to get the fix of each row that is not fine, and that the headline is not about.
-func (p *printer) describeWaysToOtherRows() (notes []string) {
+func (p *printer) describeOtherFault(f *finding.Finding) string {
+	if len(p.busyFlows()) > 1 && f.Flow != "" {
+		return fmt.Sprintf("Another %s, in %s: %s", f.Severity, f.Flow, p.headlineOf(f))
+	}
+	return fmt.Sprintf("Another %s: %s", f.Severity, p.headlineOf(f))
+}
+
+// describeOtherRows says what to do about the rows that have no finding.
+func (p *printer) describeOtherRows() (notes []string) {
 	lead, hasHeadline := p.answer.Lead, p.answer.Lead != nil || p.answer.Stop != nil
 	has := func(matches func(answer.Row) bool) bool { return slices.ContainsFunc(p.answer.Rows, matches) }
-	hasOtherCause := func(row answer.Row) bool {
-		return row.Finding != lead && row.Finding != nil || row.Finding == nil && row.State == answer.Degraded
-	}
 	isExcluded := func(row answer.Row) bool {
 		return row.Finding == nil && row.Effect == answer.NotSynced
 	}
-	broken := slices.IndexFunc(p.answer.Rows, func(row answer.Row) bool { return row.State == answer.Broken })
-	switch {
-	case p.opts.Verbose:
-	case broken >= 0 && lead.Severity < finding.Error:
-		id := p.answer.Rows[broken].Groups[0]
-		notes = append(notes, fmt.Sprintf("The verdict is that of %s. For its fix, or another row's, add --group NAME.", id))
-	case has(hasOtherCause) && len(p.report.Groups) == 1:
-		notes = append(notes, "-v has the cause and fix of the row's own finding.")
-	case has(hasOtherCause):
-		notes = append(notes, "For the cause and fix of another row, add --group NAME or -v.")
-	case has(isExcluded):
+	if has(isExcluded) && !p.opts.Verbose && len(p.answer.Causes) <= 1 {
 		notes = append(notes, "If a failover needs what is excluded, --group NAME shows the fix.")
 	}
 	awaitsOffset := func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }

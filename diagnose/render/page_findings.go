@@ -55,7 +55,7 @@ func (p *printer) pageStatements(all []statement) (fields []pageField) {
 // otherFindings returns those that the top of the page is not about.
 func (p *printer) otherFindings() (others []finding.Finding) {
 	for i := range p.report.Findings {
-		if f := &p.report.Findings[i]; f != p.answer.Lead {
+		if f := &p.report.Findings[i]; !p.hasCause(f) {
 			others = append(others, *f)
 		}
 	}
@@ -83,11 +83,12 @@ func (p *printer) pageFinding(f *finding.Finding) pageFinding {
 	}
 	add("Impact", p.prose(f.Consequence))
 	label := "Fix"
-	for _, fix := range p.applicableFixes(f) {
+	fixes := p.applicableFixes(f)
+	for _, fix := range fixes {
 		steps := excerptOf(fix.Steps, maxPageRows, p.pageStep)
 		out.Fields, label = append(out.Fields, pageField{Label: label, Text: p.describeFix(fix, false), Steps: steps}), "Or"
 	}
-	if again := p.verifyCommand(f); again != "" {
+	if again := p.verifyCommand(fixes[:min(1, len(fixes))]); again != "" {
 		out.Fields = append(out.Fields, pageField{Label: "Verify", Code: p.pageCode(again)})
 	}
 	if f.Code > 0 {

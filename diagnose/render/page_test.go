@@ -71,7 +71,7 @@ func TestPageOrder(t *testing.T) {
 		"after a failover", "audit may skip 12 or more records",
 		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken see MM2D-302 below",
 		"accuracy unknown",
-		"Cause billing has 2 members", "The offset on b", "Fix", "Verify mm2doctor diagnose x --group billing",
+		"Cause billing has 2 members", "The offset on b", "Fix", "Verify mm2doctor diagnose x",
 		"skips records: 1 resumes correctly: 2", "audit skips records 3 unknown 0 12+", "billing resumes correctly (MM2D-302)", "app resumes",
 		"a->b in records highest 70", "2026-03-02 14:00 to 14:01 UTC", "a->b in seconds highest 7",
 		"stuck 1 partition stalled 1 70 45 s", "hidden 1 partition unknown 1 unknown unknown", "calm caught up 1 0 0 s",
@@ -146,7 +146,7 @@ func TestPageIsBounded(t *testing.T) {
 	if len(page) >= 2_000_000 {
 		t.Errorf("the page has %d bytes", len(page))
 	}
-	wantPageTexts(t, page, "too long for this page", "9,969 more, not shown", "no usable offset: 10,000", "first<<", "<…<",
+	wantPageTexts(t, page, "too long for this page", "9,967 more, not shown", "no usable offset: 10,000", "first<<", "<…<",
 		"<<49 no usable offset", "9,950 more, not shown", "Topics", "9,950 more, not shown")
 }
 

@@ -28,7 +28,7 @@ func (p *printer) describeClues() (notes []string) {
 		return nil
 	}
 	for i := range p.report.Findings[:min(len(p.report.Findings), maxOtherFindings)] {
-		if f := &p.report.Findings[i]; f != p.answer.Lead {
+		if f := &p.report.Findings[i]; !p.hasCause(f) {
 			head := strings.TrimSpace(f.CodeText + " " + describeSubjects(p.Screen, f.Subject, f.Subjects, f.SubjectCount))
 			fix := ""
 			if fixes, lead := p.applicableFixes(f), p.answer.Lead; len(fixes) > 0 && (lead == nil || lead.ID != f.ID) {

@@ -40,7 +40,8 @@ func TestLongFixIsSummarized(t *testing.T) {
 	fix.Steps[99].Warning = "Keep it."
 	p := &printer{opts: Options{SameInputCommand: "mm2doctor diagnose s.json"}}
 	var said statements
-	p.sayLeadingFix(&said, fix)
+	p.sayFix(&said, fix)
+	p.sayScript(&said)
 	p.printOverview(&overview{statements: said})
 	const want = `
          6. reset g6

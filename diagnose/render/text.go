@@ -81,13 +81,18 @@ type printer struct {
 	opts   Options
 	report *finding.Report
 	answer *answer.Answer // of report; nil where findings are printed on their own
+	// remedies are the fixes of the first screen. postponed are the causes that get only a line there.
+	remedies  []answer.Remedy
+	postponed []*finding.Finding
 
 	showsAllCommands bool // the format has room for the commands of any fix, and needs no script
 	continuesLines   bool // long commands and settings are continued with a backslash, also in a pipe
 }
 
 func newPrinter(r *finding.Report, o Options) *printer {
-	return &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r, answer: answer.Of(r)}
+	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r, answer: answer.Of(r)}
+	p.remedies, p.postponed = p.answer.Remedies(r)
+	return p
 }
 
 // clean escapes the characters of text that the terminal cannot show safely.

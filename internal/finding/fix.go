@@ -2,6 +2,7 @@ package finding
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
@@ -33,6 +34,13 @@ type Fix struct {
 	Reminders []string `json:"-"`
 	// Options are those that Text advises for the command that is running.
 	Options []option.Option `json:"-"`
+}
+
+// IsSameAs reports whether two findings have one fix, which is to be carried out once.
+func (f *Fix) IsSameAs(other *Fix) bool {
+	return f.Text == other.Text && slices.EqualFunc(f.Steps, other.Steps, func(a, b FixStep) bool {
+		return a.Text == b.Text && a.Command == b.Command && slices.Equal(a.Change(), b.Change())
+	})
 }
 
 // FixTrial is the result of applying a fix to the model of a configuration. It is zero if the fix was not tried.

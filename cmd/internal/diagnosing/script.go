@@ -15,7 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// ScriptFormat is the -o format that writes the leading fix as a script, and not the report.
+// ScriptFormat is the -o format that writes the fixes of the first screen as a script, and not the report.
 const ScriptFormat = "script"
 
 func isScript(out output.Destination) bool { return out.Format == ScriptFormat }
@@ -43,9 +43,9 @@ func CheckOutputs(inputs []string, outs []output.Destination) error {
 	return output.CheckPaths(inputs, outs, beside...)
 }
 
-// writeScript writes the fix that the report leads with, and returns the lines that tell the user what has happened.
+// writeScript writes the fixes of the first screen, and returns the lines that tell the user what has happened.
 func (o *Options) writeScript(r *finding.Report, path string) (notes []string, err error) {
-	fix, purpose := render.LeadingFix(r)
+	fix, purpose := render.FixOfScreen(r)
 	switch {
 	case fix == nil:
 		notes = []string{fmt.Sprintf("No script was written: the verdict is %s, and the report leads with no fix.", r.Summary.Verdict)}

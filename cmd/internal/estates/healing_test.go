@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
-	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -18,7 +17,7 @@ import (
 
 // healing is what came of following an estate's printed fixes.
 type healing struct {
-	rounds     int // screens whose fix changed the estate. Waiting, looking again and answering a question are no rounds.
+	rounds     int // screens whose fixes changed the estate. Waiting, looking again and answering a question are no rounds.
 	proseFixes int // fixes without a step that changes something
 	takenBack  int // changes that a later round made again or reversed
 	newSkips   int // groups that skip or miss records, and did not before
@@ -106,9 +105,9 @@ var (
 	waitFlag        = regexp.MustCompile(` --wait (\S+)`)
 )
 
-// followScreen carries out the fix, waits as long as the screen says, and returns the arguments of its verification.
+// followScreen carries out the fixes, waits as long as the screen says, and returns the arguments of its verification.
 func (h *healer) followScreen(s screen) ([]string, error) {
-	wait, didAct, err := h.followFix(s)
+	wait, didAct, err := h.followFixes(s)
 	if err != nil {
 		return nil, err
 	}
@@ -144,49 +143,63 @@ func quoted(args []string) (words []string) {
 	return words
 }
 
-// followFix returns the printed wait, and whether anything was done.
-func (h *healer) followFix(s screen) (wait time.Duration, didAct bool, _ error) {
-	var fix *finding.Fix
+// followFixes carries out the screen's fixes from top to bottom. It returns the printed wait, and whether anything was done.
+func (h *healer) followFixes(s screen) (wait time.Duration, didAct bool, _ error) {
+	var remedies []answer.Remedy
 	if s.report != nil {
-		fix, _ = render.LeadingFix(s.report)
+		remedies, _ = answer.Of(s.report).Remedies(s.report)
 	}
-	if fix == nil || !slices.ContainsFunc(fix.Steps, changesSomething) {
-		didAct, err := h.followProse(s)
-		if fix != nil {
-			wait = time.Duration(fix.WaitSeconds) * time.Second
+	remedies = slices.DeleteFunc(remedies, func(r answer.Remedy) bool { return r.Fix == nil })
+	hasChanged := false
+	if len(remedies) == 0 || answer.Of(s.report).Lead == nil {
+		text := s.beside(term.LabelFix)
+		if hasChanged = h.startIfTold(text); !hasChanged && len(remedies) == 0 && text != "" && !s.asksToWait() {
+			h.proseFixes++
 		}
-		return wait, didAct, err
 	}
-	h.rounds++
-	h.countTakenBack(fix)
-	for _, step := range fix.Steps {
-		if err := h.do(step, answer.Of(s.report).Lead); err != nil {
+	for _, remedy := range remedies {
+		wait = max(wait, time.Duration(remedy.Fix.WaitSeconds)*time.Second)
+		hasAnswered, err := h.declareHome(remedy.Fix.Text)
+		if didAct = didAct || hasAnswered; err != nil {
+			return 0, false, err
+		}
+		changed, err := h.followFix(remedy)
+		if hasChanged = hasChanged || changed; err != nil {
 			return 0, false, err
 		}
 	}
-	return time.Duration(fix.WaitSeconds) * time.Second, true, nil
+	count(&h.rounds, hasChanged)
+	return wait, didAct || hasChanged, nil
+}
+
+// followFix reports whether it has changed the estate.
+func (h *healer) followFix(remedy answer.Remedy) (bool, error) {
+	fix := remedy.Fix
+	if !slices.ContainsFunc(fix.Steps, changesSomething) {
+		count(&h.proseFixes, !questionOfHome.MatchString(fix.Text))
+		return h.startIfTold(fix.Text), nil
+	}
+	h.countTakenBack(fix)
+	for _, step := range fix.Steps {
+		if err := h.do(step, remedy.Causes[0]); err != nil {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 func changesSomething(step finding.FixStep) bool {
 	return len(step.Effects) > 0 || len(step.Properties) > 0
 }
 
-// followProse understands two sentences: the question where a group lives, and the advice to start MirrorMaker 2.
-func (h *healer) followProse(s screen) (didAct bool, err error) {
-	text := strings.Join(strings.Fields(s.beside(term.LabelFix)), " ")
-	if didAct, err = h.declareHome(text); didAct || err != nil {
-		return didAct, err
-	}
-	if text != "" && !s.asksToWait() {
-		h.proseFixes++
-	}
+// startIfTold follows the advice to start MirrorMaker 2, which has no command. It reports whether it did.
+func (h *healer) startIfTold(text string) (didAct bool) {
 	h.site.With(func(e *flows.Estate) {
 		if didAct = e.IsDown() && shows(text, flows.StartsMirrorMaker); didAct {
-			h.rounds++
 			e.StartMirrorMaker()
 		}
 	})
-	return didAct, nil
+	return didAct
 }
 
 func (h *healer) countTakenBack(fix *finding.Fix) {

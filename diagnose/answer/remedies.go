@@ -1,0 +1,123 @@
+package answer
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
+)
+
+// Remedy is one fix, with the causes that it ends.
+type Remedy struct {
+	Causes []*finding.Finding
+	Fix    *finding.Fix // nil if the lead has none
+}
+
+// maxRemedies is the number of fixes that a reader can be asked to carry out before looking again.
+const maxRemedies = 3
+
+// Remedies returns the fixes to carry out now, in their order, and the causes that are left for the next diagnosis.
+func (a *Answer) Remedies(r *finding.Report) (now []Remedy, later []*finding.Finding) {
+	for _, next := range withRepeatsLast(a.allRemedies(r)) {
+		if len(now) == maxRemedies || next.Fix == nil && next.Causes[0] != a.Lead || slices.ContainsFunc(now, next.mustWaitFor) {
+			later = append(later, next.Causes...)
+		} else {
+			now = append(now, next)
+		}
+	}
+	return now, later
+}
+
+func (a *Answer) allRemedies(r *finding.Report) (all []Remedy) {
+	for n, f := range a.Causes {
+		isAsked := func(earlier *finding.Finding) bool { return asksSameQuestion(earlier, f) }
+		if f != a.Lead && a.precedenceOf(f) == harmsNoGroup || slices.ContainsFunc(a.Causes[:n], isAsked) {
+			continue
+		}
+		own := Remedy{Causes: []*finding.Finding{f}}
+		if fixes := ApplicableFixes(r, f); len(fixes) > 0 {
+			own.Fix = fixes[0]
+		}
+		if i := slices.IndexFunc(all, own.hasSameFix); i >= 0 {
+			all[i].Causes = append(all[i].Causes, f)
+		} else {
+			all = append(all, own)
+		}
+	}
+	return all
+}
+
+// asksSameQuestion allows for two opposite flows, each of which asks where a group lives.
+func asksSameQuestion(f, g *finding.Finding) bool {
+	return f.Code == codes.GroupHomeUnknown && g.Code == f.Code && slices.Equal(groupsOf(f), groupsOf(g))
+}
+
+func (x Remedy) hasSameFix(other Remedy) bool {
+	return x.Fix != nil && other.Fix != nil && x.Fix.IsSameAs(other.Fix)
+}
+
+// withRepeatsLast keeps one mistake, which has a finding for each of its groups or topics, from crowding out the others.
+func withRepeatsLast(all []Remedy) []Remedy {
+	var first, repeats []Remedy
+	for _, x := range all {
+		if slices.ContainsFunc(first, func(earlier Remedy) bool { return IsSameMistake(earlier.Causes[0], x.Causes[0]) }) {
+			repeats = append(repeats, x)
+		} else {
+			first = append(first, x)
+		}
+	}
+	return append(first, repeats...)
+}
+
+// IsSameMistake reports whether two findings differ only in their subject.
+func IsSameMistake(f, g *finding.Finding) bool {
+	return f.Flow == g.Flow && f.ID == g.ID && f.Slug == g.Slug && f.Kind == g.Kind
+}
+
+// mustWaitFor reports whether a fix may be wrong once an earlier one is done. Each was made for the clusters as they are now.
+func (x Remedy) mustWaitFor(earlier Remedy) bool {
+	isInEarlier := func(setting gate.Effect) bool { return slices.Contains(earlier.settings(), setting) }
+	return earlier.decidesOtherFixes() || slices.ContainsFunc(x.settings(), isInEarlier)
+}
+
+// decidesOtherFixes is true for an unreachable cluster, a loop, and the question which cluster is production.
+func (x Remedy) decidesOtherFixes() bool {
+	comesFirst := func(f *finding.Finding) bool { return f.ComesFirst || f.IsAboutConnection() }
+	return slices.ContainsFunc(x.Causes, comesFirst) || x.Fix != nil && slices.ContainsFunc(x.Fix.OnlyIf, gate.Condition.IsAboutProduction)
+}
+
+// settings returns the settings that the fix changes, without their values. One line of a file may serve all connectors of a flow.
+func (x Remedy) settings() (settings []gate.Effect) {
+	if x.Fix == nil {
+		return nil
+	}
+	for _, step := range x.Fix.Steps {
+		for _, effect := range step.Effects {
+			if effect.Action == gate.Set && effect.Object.Kind == gate.KindConnector {
+				settings = append(settings, gate.Effect{Object: gate.Connector(effect.Object.Flow, ""), Field: effect.Field})
+			}
+		}
+	}
+	return settings
+}
+
+// ApplicableFixes returns the fixes of f that suit the way MirrorMaker 2 is deployed or, if none does, its first fix.
+func ApplicableFixes(r *finding.Report, f *finding.Finding) (fixes []*finding.Fix) {
+	var mode mm2.DeploymentMode
+	for _, info := range r.Flows {
+		if info.Name == f.Flow || len(r.Flows) == 1 {
+			mode = info.Mode
+		}
+	}
+	for i := range f.Fixes {
+		if x := &f.Fixes[i]; x.Mode == mode || x.Mode == mm2.ModeKafka || x.Mode == "" {
+			fixes = append(fixes, x)
+		}
+	}
+	if len(fixes) == 0 && len(f.Fixes) > 0 {
+		return []*finding.Fix{&f.Fixes[0]}
+	}
+	return fixes
+}
