@@ -2,6 +2,7 @@ package answer
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -27,7 +28,30 @@ func (a *Answer) Remedies(r *finding.Report) (now []Remedy, later []*finding.Fin
 			now = append(now, next)
 		}
 	}
-	return now, later
+	return a.withDeletionsLast(now), later
+}
+
+// withDeletionsLast moves a fix that only deletes offsets on the target behind the repair of a stopped flow. It leaves the new
+// offsets to MirrorMaker 2, which until then would commit none, or its old checkpoints.
+func (a *Answer) withDeletionsLast(all []Remedy) []Remedy {
+	endsStop := func(x Remedy) bool { return slices.ContainsFunc(x.Causes, a.HoldsUpFlow) }
+	var others, deletions []Remedy
+	for i, x := range all {
+		if x.onlyDeletesOffsets() && slices.ContainsFunc(all[i+1:], endsStop) {
+			deletions = append(deletions, x)
+		} else {
+			others = append(others, x)
+		}
+	}
+	return append(others, deletions...)
+}
+
+func (x Remedy) onlyDeletesOffsets() bool {
+	isOfOther := func(effect gate.Effect) bool { return effect.Object.Kind != gate.KindGroup }
+	doesMore := func(step finding.FixStep) bool {
+		return !step.Destructive || slices.ContainsFunc(step.Effects, isOfOther)
+	}
+	return x.Fix != nil && len(x.Fix.Steps) > 0 && !slices.ContainsFunc(x.Fix.Steps, doesMore)
 }
 
 func (a *Answer) allRemedies(r *finding.Report) (all []Remedy) {
@@ -78,8 +102,8 @@ func IsSameMistake(f, g *finding.Finding) bool {
 
 // mustWaitFor reports whether a fix may be wrong once an earlier one is done. Each was made for the clusters as they are now.
 func (x Remedy) mustWaitFor(earlier Remedy) bool {
-	isInEarlier := func(setting gate.Effect) bool { return slices.Contains(earlier.settings(), setting) }
-	return earlier.decidesOtherFixes() || slices.ContainsFunc(x.settings(), isInEarlier)
+	changed := earlier.changes()
+	return earlier.decidesOtherFixes() || slices.ContainsFunc(x.changes(), func(c change) bool { return slices.Contains(changed, c) })
 }
 
 // decidesOtherFixes is true for an unreachable cluster, a loop, and the question which cluster is production.
@@ -88,19 +112,29 @@ func (x Remedy) decidesOtherFixes() bool {
 	return slices.ContainsFunc(x.Causes, comesFirst) || x.Fix != nil && slices.ContainsFunc(x.Fix.OnlyIf, gate.Condition.IsAboutProduction)
 }
 
-// settings returns the settings that the fix changes, without their values. One line of a file may serve all connectors of a flow.
-func (x Remedy) settings() (settings []gate.Effect) {
+// change is a setting or a set of offsets that only one fix of a screen may change.
+type change struct {
+	object gate.Object
+	field  string
+}
+
+func (x Remedy) changes() (changes []change) {
 	if x.Fix == nil {
 		return nil
 	}
 	for _, step := range x.Fix.Steps {
 		for _, effect := range step.Effects {
-			if effect.Action == gate.Set && effect.Object.Kind == gate.KindConnector {
-				settings = append(settings, gate.Effect{Object: gate.Connector(effect.Object.Flow, ""), Field: effect.Field})
+			switch isSetting := effect.Action == gate.Set && effect.Object.Kind == gate.KindConnector; {
+			case isSetting && strings.HasPrefix(effect.Field, mm2.KeyTopics): // of any flow: two filters may make a loop together
+				changes = append(changes, change{field: mm2.KeyTopics})
+			case isSetting: // one line of a file may serve all connectors
+				changes = append(changes, change{gate.Connector(effect.Object.Flow, ""), effect.Field})
+			case effect.Action == gate.Rewind, effect.Action == gate.Delete:
+				changes = append(changes, change{object: effect.Object})
 			}
 		}
 	}
-	return settings
+	return changes
 }
 
 // ApplicableFixes returns the fixes of f that suit the way MirrorMaker 2 is deployed or, if none does, its first fix.

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,20 +17,13 @@ import (
 // the report, each with its winner.
 func (e *engine) addFixes(r *reported, all []*reported) {
 	r.Fixes = reviewedFileFixes(r.flow(), r.Fixes)
-	winner, fixes := r.winner, r.ownFixes
-	switch {
-	case winner.namesCause() && winner.fixes != nil:
-		fixes = winner.fixes
-	case winner.namesCause() && winner.logged != nil:
-		fixes = r.fixOfLoggedCause(all)
-	case winner.strength == harmfulGroup:
-		fixes = slices.Concat(winner.fixes, fixes)
-	case !winner.namesCause() && len(fixes) > 0 && fixes[0].LogToSearch != "":
-		fixes = slices.Concat([]repair.Fix{r.fixWithoutCause(all)}, fixes[1:])
-	}
+	winner, fixes := r.winner, r.winningFixes(all)
 	var rendered []finding.Fix
 	if len(fixes) > 0 {
 		rendered = repair.RenderFixes(r.flow(), e.lintErrors, fixes)
+		if joint, isJoint := e.jointFix(r, all); isJoint {
+			rendered[0] = joint
+		}
 	}
 	if winner.strength == wrongSetting {
 		r.Fixes = withModeAndWaitOf(reviewedFileFixes(r.flow(), winner.fileFixes), rendered)
@@ -42,6 +36,42 @@ func (e *engine) addFixes(r *reported, all []*reported) {
 	if need, isUnprobed := r.needs.Unprobed(); isUnprobed && mayHelp && len(r.Fixes) > 0 {
 		r.Fixes[0].Text += " With --probe, mm2doctor tests whether cluster " + need.Cluster.Alias + " would create " + need.Name + "."
 	}
+}
+
+func (r *reported) winningFixes(all []*reported) []repair.Fix {
+	switch winner, own := r.winner, r.ownFixes; {
+	case winner.namesCause() && winner.fixes != nil:
+		return winner.fixes
+	case winner.namesCause() && winner.logged != nil:
+		return r.fixOfLoggedCause(all)
+	case winner.strength == harmfulGroup:
+		return slices.Concat(winner.fixes, own)
+	case !winner.namesCause() && len(own) > 0 && own[0].LogToSearch != "":
+		return slices.Concat([]repair.Fix{r.fixWithoutCause(all)}, own[1:])
+	}
+	return r.ownFixes
+}
+
+// jointFix returns the fix that r shares with the other causes of a diagnosis whose fixes change the same file or connector.
+// Another command prints only some of the findings.
+func (e *engine) jointFix(r *reported, all []*reported) (finding.Fix, bool) {
+	if !e.isWhole || e.model.IsForMove || !r.mayShareFix() {
+		return finding.Fix{}, false
+	}
+	leading := make([]repair.Fix, len(all))
+	for i, other := range all {
+		if fixes := other.winningFixes(all); len(fixes) > 0 && other.mayShareFix() {
+			leading[i] = fixes[0]
+			leading[i].Flow = cmp.Or(fixes[0].Flow, other.flow())
+		}
+	}
+	return repair.RenderJointFix(leading, slices.Index(all, r), e.lintErrors)
+}
+
+// mayShareFix is false for a finding that leads with a fix of check, which has no typed steps.
+func (r *reported) mayShareFix() bool {
+	hasFileFix := r.winner.strength == wrongSetting || len(r.first().finding.Fixes) > 0
+	return r.Severity > finding.Info && !r.IsBackground && !r.ComesFirst && !r.IsLikely && !hasFileFix
 }
 
 func (r *reported) fixOfLoggedCause(all []*reported) []repair.Fix {

@@ -32,7 +32,7 @@ func (p *printer) sayCauses(s *statements, causes []*finding.Finding) {
 // sayCause gives the evidence for a finding, and its consequence unless a row shows that. otherGroups have the same cause.
 func (p *printer) sayCause(s *statements, f *finding.Finding, otherGroups []string) {
 	cause := p.placeOf(f) + f.Cause
-	if f != p.answer.Lead { // the headline names that one
+	if isFirst := f == p.remedies[0].Causes[0]; f != p.answer.Lead || !isFirst { // otherwise the headline names it
 		cause = p.nameCause(f) + ": " + cause
 	}
 	if unnamed := slices.DeleteFunc(slices.Clone(f.Bugs), func(bug string) bool { return strings.Contains(cause, bug) }); len(unnamed) > 0 {

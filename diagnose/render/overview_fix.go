@@ -38,6 +38,9 @@ func (p *printer) sayAlternatives(s *statements, remedy answer.Remedy, offersWor
 	for _, f := range remedy.Causes {
 		for i, x := range p.applicableFixes(f)[1:] {
 			or := p.alternative(f, x)
+			if slices.ContainsFunc(remedy.Causes, func(other *finding.Finding) bool { return other.ID != f.ID }) && len(x.Steps) == 0 {
+				or.text = "For " + p.clean(codeOf(f)) + ": " + or.text
+			}
 			isSaid := slices.ContainsFunc(*s, func(said statement) bool { return said.text == or.text })
 			if isWorkaround := offersWorkaround && setsExactOffsets(x); !isSaid && (p.showsAllCommands || i == 0 && !isWorkaround) {
 				s.add(or)

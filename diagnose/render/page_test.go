@@ -141,6 +141,7 @@ func TestPageIsBounded(t *testing.T) {
 		name := fmt.Sprint("first", long, i)
 		r.Groups = append(r.Groups, finding.GroupOutcome{Group: name, Text: long, Outcome: finding.OutcomeNoOffset})
 		r.Lag = append(r.Lag, finding.PartitionLag{Flow: "a->b", Topic: name})
+		r.Findings[i].Fixes = []finding.Fix{{Text: fmt.Sprint(i), Steps: f.Fixes[0].Steps}}
 	}
 	page := pageOf(t, r, PageOptions{Samples: map[string][]finding.LagSample{"a->b": minuteSamples(make([]int64, 1440)...)}})
 	if len(page) >= 2_000_000 {

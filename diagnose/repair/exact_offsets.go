@@ -95,13 +95,21 @@ func RewindFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
 			}
 		}
 	}
+	fix := Fix{Mode: mm2.ModeKafka, Text: rewindText(f, rows), Steps: SetExactOffsetsSteps(f, all, "--allow-rewind")}
+	if !slices.ContainsFunc(rows, residence.MayBeRealProgress) {
+		fix.rewound = rows
+	}
+	return fix
+}
+
+func rewindText(f *flow.Flow, rows []flow.GroupPartition) string {
+	groups := distinct(rows, groupOfRow)
 	whom := flow.JoinTruncated(groups, 3) + " on " + f.Target
-	text := "Rewind " + whom + "."
 	getsCondition := slices.ContainsFunc(rows, residence.MayBeRealProgress) // from the gate
 	if !getsCondition && slices.ContainsFunc(groups, func(group string) bool { return !residence.Of(f, group).IsSurelyOnSource() }) {
-		text = fmt.Sprintf("If the offsets on %s are the real progress, rewind %s.", f.Source, whom)
+		return fmt.Sprintf("If the offsets on %s are the real progress, rewind %s.", f.Source, whom)
 	}
-	return Fix{Mode: mm2.ModeKafka, Text: text, Steps: SetExactOffsetsSteps(f, all, "--allow-rewind")}
+	return "Rewind " + whom + "."
 }
 
 // mayBeHarmedByRewind is also true where translate might refuse, and so fail for the whole group.

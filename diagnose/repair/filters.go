@@ -138,9 +138,12 @@ func withoutExclusionOf(names, list []string, decide func(string) flow.FilterDec
 			}
 		}
 		if len(exceptions) > 0 {
-			entry = "(?!" + strings.Join(exceptions, "$|") + "$)(?:" + entry + ")"
+			entry = "(?!" + strings.Join(exceptions, "$|") + "$)" + grouped(entry)
 		}
 		kept = append(kept, entry)
 	}
 	return kept
 }
+
+// grouped lets a lookahead before an entry apply to all of its alternatives.
+func grouped(entry string) string { return "(?:" + entry + ")" }

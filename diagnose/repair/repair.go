@@ -30,6 +30,8 @@ type Fix struct {
 	NewInput string
 	// RestartsSourceTasks is set if Text or a manual step asks for that, or for a change that causes it.
 	RestartsSourceTasks bool
+
+	rewound []flow.GroupPartition // the rows of a RewindFix that needs no answer about a group's home
 }
 
 // Step is one action of a fix.

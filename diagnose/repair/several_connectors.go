@@ -8,7 +8,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -117,8 +116,7 @@ func (s ResumeStep) split(m *flowModel) Step {
 func (s ConfigStep) split(m *flowModel) Step {
 	for _, class := range s.Connectors {
 		for _, v := range s.Values {
-			list, _, _ := strings.Cut(v.Name, ".")
-			if isFilter := list == mm2.KeyTopics || list == mm2.KeyGroups; isFilter && m.Setting(class, v.Name).Unknown() {
+			if isFilterList(v.Name) && m.Setting(class, v.Name).Unknown() {
 				return ManualStep{Text: fmt.Sprintf("edit %s by hand: each %s of %s has its own list", v.Name, class, m.Name())}
 			}
 		}

@@ -53,6 +53,10 @@ func (s ConfigStep) plan(m *flowModel) action {
 	if len(changes) == 0 {
 		return action{note: alreadySetNote(s.Values)}
 	}
+	return m.planChanges(changes)
+}
+
+func (m *flowModel) planChanges(changes []settingChange) action {
 
 	for _, change := range changes {
 		if len(finding.JSONText(change.value)) > longestSetting {
