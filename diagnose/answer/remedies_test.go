@@ -38,7 +38,7 @@ func TestWhichFixesAreGivenNow(t *testing.T) {
 		"a shared fix once": {
 			finding.Report{Findings: findings{excluded, onTarget, fixable(codes.GroupTopicFilteredOut, "z", "edit")}}, "edit[203 204] stop[302] later[]"},
 		"a repeat after other mistakes": {
-			finding.Report{Findings: findings{onTarget, fixable(onTarget.Code, "z", "stop z"), excluded}}, "stop[302] edit[203] stop z[302] later[]"},
+			finding.Report{Findings: findings{excluded, fixable(excluded.Code, "z", "edit z"), onTarget}}, "edit[203] stop[302] edit z[203] later[]"},
 		"no background warning": {finding.Report{Findings: findings{excluded, with(onTarget, func(f *finding.Finding) {
 			f.Severity, f.IsBackground = finding.Warning, true
 		})}}, "edit[203] later[]"},
