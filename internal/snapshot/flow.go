@@ -24,6 +24,8 @@ type Flow struct {
 	Resource            *StrimziResource `json:"resource,omitempty"`
 	// ConnectAccess says what requests to ConnectURL need.
 	ConnectAccess ConnectAccess `json:"connectAccess,omitzero"`
+	// FoundWorker is set if the user gave only addresses, and the flow's connectors were found in the topics of a Connect cluster.
+	FoundWorker FoundWorker `json:"foundWorker,omitzero"`
 	// ConnectorARNs holds the ARN of each connector class on MSK Connect, if the input is a saved description. Each of
 	// several connectors of a class is also listed under its name.
 	ConnectorARNs map[string]string `json:"connectorArns,omitempty"`
@@ -251,7 +253,13 @@ type TaskStatus struct {
 	Trace     string         `json:"trace,omitempty"` // message and root cause of the stack trace
 	Version   string         `json:"version,omitempty"`
 	Time      int64          `json:"time"` // timestamp (ms) of the status record
+	// IsConfirmed is set if the state has a time, and the worker that reported it is known to be alive.
+	IsConfirmed bool `json:"confirmed,omitempty"`
 }
+
+// IsCurrent reports whether a live worker stands behind the state. A status topic keeps RUNNING after a worker is killed. A
+// state without a time comes from the REST API.
+func (t TaskStatus) IsCurrent() bool { return t.Time == 0 || t.IsConfirmed }
 
 // AssignedGroups lists the consumer groups that the checkpoint connector has assigned to its tasks.
 type AssignedGroups struct {

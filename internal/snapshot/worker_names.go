@@ -7,10 +7,14 @@ import (
 )
 
 // WorkerName returns the group id or a storage topic of the flow's worker, as configured or by default. Kafka Connect
-// has no defaults, so without the worker's file the result there is only a guess: the name in dedicated mode.
+// has no defaults, so unless the worker's file was given or its topics were found, the result there is only a guess: the
+// name in dedicated mode.
 func (f *Flow) WorkerName(name mm2.WorkerName) string {
 	if configured := configuredName(f.FileConfig.OrZero().Worker, name); configured != "" {
 		return configured
+	}
+	if found := f.FoundWorker.name(name); found != "" {
+		return found
 	}
 	if f.Mode == mm2.ModeStrimzi {
 		return name.StrimziDefault()
