@@ -98,8 +98,8 @@ func WasEndedBy(f *flow.Flow, x snapshot.LogError) bool {
 	}
 	const shutdownMs = 2 * 60_000 // each herder may take a minute to stop
 	line := snapshot.LogMessage{LastSeen: x.LastSeen, LogEndTime: x.LogEndTime}
-	isFromREST := func(t snapshot.TaskStatus) bool { return t.Time == 0 && t.State == snapshot.Running }
-	if logEndTime(f, line)-x.LastSeen > shutdownMs || slices.ContainsFunc(f.Tasks.OrZero(), isFromREST) {
+	runsNow := func(t snapshot.TaskStatus) bool { return t.IsCurrent() && t.State == snapshot.Running }
+	if logEndTime(f, line)-x.LastSeen > shutdownMs || slices.ContainsFunc(f.Tasks.OrZero(), runsNow) {
 		return false
 	}
 	last, _ := activity.LastActivity(f)

@@ -48,9 +48,8 @@ func detectLiveness(f *flow.Flow) (p Liveness, why string) {
 		}
 		return LivenessRunning, ""
 	}
-	// A task state without a timestamp comes from the Connect REST API and is current, so RUNNING can be trusted.
 	for _, t := range f.Tasks.ValueOr(nil) {
-		if f.RunsOnConnect() && t.Time == 0 && t.Connector == flow.SourceConnectorClass && t.Task >= 0 && t.State == snapshot.Running {
+		if f.RunsOnConnect() && t.IsCurrent() && t.Connector == flow.SourceConnectorClass && t.Task >= 0 && t.State == snapshot.Running {
 			return LivenessRunning, ""
 		}
 	}

@@ -20,6 +20,9 @@ func abandonedGroupLiveness(f *flow.Flow) (Liveness, string) {
 	if group := workerGroupOf(f); group != nil && group.State.OrZero() == kafka.StateEmpty {
 		return LivenessSuspect, fmt.Sprintf("the group %q of MirrorMaker 2's workers has no members", group.ID)
 	}
+	if f.FoundWorker.HasLeft {
+		return LivenessSuspect, "the Connect workers that ran MirrorMaker 2's connectors have left their group"
+	}
 	if !HaveWorkersLeft(f) {
 		return LivenessUnknown, ""
 	}
@@ -48,8 +51,12 @@ func IsSeenToRun(f *flow.Flow) bool {
 	return group != nil && group.State.OrZero().Active() || targetGrew(f)
 }
 
-// HaveWorkersLeft reports whether the flow's tasks are unknown, and the target has only empty groups of Connect workers.
+// HaveWorkersLeft reports whether the workers of the flow's tasks are gone or, if the tasks are unknown, the target has only
+// empty groups of Connect workers.
 func HaveWorkersLeft(f *flow.Flow) bool {
+	if f.FoundWorker.HasLeft {
+		return true
+	}
 	return !f.Tasks.Known() && !f.Model.IsFromPaste() && len(f.Dst.ConnectGroups()) > 0 && hasNoWorker(f.Dst)
 }
 
