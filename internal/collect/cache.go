@@ -15,10 +15,11 @@ import (
 type InternalTopics struct {
 	Records *topiccache.Cache
 	commits *commitCache
+	refused *refusedTopics
 }
 
 func NewInternalTopics(now func() time.Time) InternalTopics {
-	return InternalTopics{topiccache.New(now), &commitCache{now: now, byCluster: map[*wire.Client]*keptScans{}}}
+	return InternalTopics{topiccache.New(now), &commitCache{now: now, byCluster: map[*wire.Client]*keptScans{}}, &refusedTopics{}}
 }
 
 // Summaries keeps the summaries of internal topics from one snapshot to the next. That saves no fetch, but the seconds that

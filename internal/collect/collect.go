@@ -56,6 +56,8 @@ type Request struct {
 	TopicsConsumedOnTargets bool
 	// Probe asks the brokers whether they would create the topics that are missing.
 	Probe bool
+	// DatesConnectTasks looks for the status topic of a Connect worker, since its REST API does not say when a task started.
+	DatesConnectTasks bool
 	// InternalTopics lets a snapshot fetch only the records that no one has read through it yet.
 	InternalTopics InternalTopics
 	// Summaries may be nil. It needs InternalTopics.

@@ -66,6 +66,8 @@ type MirrorConnector struct {
 	ARN                         string                  // set if the connector was read from MSK Connect's description of it
 
 	task map[string]string // the settings of one task of a running connector
+	// configuredAt and assignedAt are when its settings and its groups last changed (ms). Only a config topic shows that.
+	configuredAt, assignedAt int64
 }
 
 func (m MirrorConnector) SourceAlias() string { return m.Properties["source.cluster.alias"] }
@@ -410,7 +412,7 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 	managed := false
 	ms = connectorsOfFlow(source, target, ms)
 	for _, m := range ms {
-		cs.Enabled = true
+		cs.Enabled, cs.Time = true, max(cs.Time, m.configuredAt)
 		tasks, noStatus = append(tasks, m.Status...), cmp.Or(noStatus, m.StatusUnknown)
 		managed = managed || m.IsMSKConnect
 		if m.ARN != "" {
@@ -494,10 +496,16 @@ func (c *collector) readConnect(ctx context.Context, f *snapshot.Flow) {
 	for _, m := range ms {
 		c.Passwords.AddSettings(m.Properties)
 	}
-	v := mm2.LowestApacheReleaseOf(c.MM2Version)
-	n := FlowFromConnectors(f.Source, f.Target, ms, v)
-	f.RunningConfig, f.AssignedGroups, f.AssignedPartitions, f.Tasks = n.RunningConfig, n.AssignedGroups, n.AssignedPartitions, n.Tasks
-	f.DifferingSettings = c.Files.differencesFrom(f, connectorsOfFlow(f.Source, f.Target, ms), v)
-	f.SourceConnector, f.CheckpointConnector = cmp.Or(n.SourceConnector, f.SourceConnector), cmp.Or(n.CheckpointConnector, f.CheckpointConnector)
+	c.setConnectors(f, connectorsOfFlow(f.Source, f.Target, ms))
 	c.fetchSourceOffsets(ctx, f)
+}
+
+// setConnectors records in a flow what its connectors on a Connect cluster are now.
+func (c *collector) setConnectors(f *snapshot.Flow, own []MirrorConnector) {
+	v := mm2.LowestApacheReleaseOf(c.MM2Version)
+	n := FlowFromConnectors(f.Source, f.Target, own, v)
+	f.RunningConfig, f.AssignedGroups, f.AssignedPartitions, f.Tasks = n.RunningConfig, n.AssignedGroups, n.AssignedPartitions, n.Tasks
+	f.DifferingSettings = c.Files.differencesFrom(f, own, v)
+	f.SourceConnector, f.CheckpointConnector = cmp.Or(n.SourceConnector, f.SourceConnector), cmp.Or(n.CheckpointConnector, f.CheckpointConnector)
+	f.Principal = cmp.Or(f.Principal, n.Principal)
 }

@@ -21,9 +21,12 @@ import (
 
 // ClusterPair is a source and a target cluster known only by address. An alias is empty if the user gave none.
 type ClusterPair struct {
-	InternalTopics           InternalTopics
-	Source, Target           *wire.Client
-	SourceAlias, TargetAlias string
+	InternalTopics               InternalTopics
+	Source, Target               *wire.Client
+	SourceAlias, TargetAlias     string
+	SourceServers, TargetServers []string // as the user gave them
+	// FindsConnectWorker also looks for the flow's connectors in the topics of the Kafka Connect clusters on both sides.
+	FindsConnectWorker bool
 }
 
 type DiscoveryResult struct {
@@ -46,6 +49,8 @@ type topicIndex struct {
 	checkpoints map[string]string // ALIAS.checkpoints.internal topics: alias → separator used in the name
 	syncs       map[string]string // mm2-offset-syncs.ALIAS.internal topics: alias → separator used in the name
 	configs     map[string]bool   // aliases of the mm2-configs.ALIAS.internal topics
+	onConnect   []string          // source aliases of the connectors that write to the cluster
+	metadata    wire.Metadata
 }
 
 func readTopicIndex(ctx context.Context, c *wire.Client) (topicIndex, error) {
@@ -57,7 +62,9 @@ func readTopicIndex(ctx context.Context, c *wire.Client) (topicIndex, error) {
 	for _, t := range md.Topics {
 		names = append(names, t.Name)
 	}
-	return newTopicIndex(names), nil
+	index := newTopicIndex(names)
+	index.metadata = *md
+	return index, nil
 }
 
 func newTopicIndex(topics []string) topicIndex {
@@ -91,18 +98,19 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 	}
 	beats := heartbeatAliases(ctx, p, dst)
 	var nameless []string // source aliases of flows whose target alias is unknown
+	search := newWorkerSearch(ctx, p, src, dst)
 	candidates := candidateSourceAliases(src, dst, p.SourceAlias)
+	if len(candidates) == 0 { // without a checkpoint connector, no topic has the alias
+		candidates = search.sourceAliases()
+	}
 	for _, a := range candidates {
 		props := readTopicNamingProperties(ctx, p, dst, a)
-		b := p.TargetAlias
-		if b == "" {
-			b = targetAlias(src, dst, a, props, beats)
-		}
-		if b == "" {
+		b := cmp.Or(p.TargetAlias, targetAlias(src, dst, a, props, beats))
+		if f := search.complete(ctx, discoveredFlow(src, dst, a, b, props)); f.Target != "" {
+			out.Flows = append(out.Flows, f)
+		} else {
 			nameless = append(nameless, a)
-			continue
 		}
-		out.Flows = append(out.Flows, discoveredFlow(src, dst, a, b, props))
 	}
 	out.resolveAliases()
 	if len(nameless) > 0 {
@@ -135,7 +143,9 @@ func DiscoverFlowOnTarget(ctx context.Context, p ClusterPair) (_ snapshot.Flow, 
 	a, props := sources[0], readTopicNamingProperties(ctx, p, dst, sources[0])
 	src := topicIndex{topics: dst.topics} // if no topic has the source's prefix, any of them may be a replica
 	b := cmp.Or(p.TargetAlias, targetAlias(src, dst, a, props, heartbeatAliases(ctx, p, dst)), "target")
-	return discoveredFlow(src, dst, a, b, props), a != b
+	p.Source = nil
+	f := newWorkerSearch(ctx, p, src, dst).complete(ctx, discoveredFlow(src, dst, a, b, props))
+	return f, f.Source != f.Target
 }
 
 // unknownTargetAliasProblem builds the finding that asks the user for the target's alias, which could not be inferred.
@@ -199,6 +209,9 @@ func candidateSourceAliases(src, dst topicIndex, given string) []string {
 		all[a] = true
 	}
 	for a := range dst.configs {
+		all[a] = true
+	}
+	for _, a := range dst.onConnect {
 		all[a] = true
 	}
 	if given != "" {
@@ -336,7 +349,7 @@ func readTopicNamingProperties(ctx context.Context, p ClusterPair, dst topicInde
 		}
 		keep := map[string]string{}
 		for k, v := range s.Properties {
-			if strings.HasPrefix(k, "replication.policy") || k == "target.cluster.alias" || k == "offset-syncs.topic.location" {
+			if namesTopics(k) {
 				keep[k] = v
 			}
 		}
@@ -346,6 +359,10 @@ func readTopicNamingProperties(ctx context.Context, p ClusterPair, dst topicInde
 		return map[string]map[string]string{} // the failure is reported later, when the snapshot reads this topic again
 	}
 	return out
+}
+
+func namesTopics(key string) bool {
+	return strings.HasPrefix(key, "replication.policy") || key == "target.cluster.alias" || key == "offset-syncs.topic.location"
 }
 
 // heartbeatAliases maps each source alias in the target's recent heartbeats to the target alias of its newest heartbeat.

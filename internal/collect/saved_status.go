@@ -182,7 +182,7 @@ func ApplyConnectTopicRecords(f *snapshot.Flow, records []kafka.Record, whole bo
 		var connector string
 		var where sourcePartition
 		if t, isStatus := parseStatusKey(string(r.Key)); isStatus {
-			t = statusOfNamed(f, t.Connector, t.Task, restState{State: value.State, WorkerID: value.WorkerID, Trace: value.Trace, Version: value.Version})
+			t = statusOfNamed(f, t.Connector, t.Task, restState{State: string(value.State), WorkerID: value.WorkerID, Trace: value.Trace, Version: value.Version})
 			t.Time = r.Timestamp
 			setTaskStatus(f, t)
 		} else if json.Unmarshal(r.Key, &[]any{&connector, &where}) != nil {

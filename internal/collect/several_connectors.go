@@ -48,7 +48,7 @@ func groupsOfAll(connectors []MirrorConnector) snapshot.Fact[snapshot.AssignedGr
 		if m.TasksUnknown != nil {
 			return snapshot.UnknownFact[snapshot.AssignedGroups](m.TasksUnknown)
 		}
-		all.Groups, all.Tasks = append(all.Groups, m.Groups...), all.Tasks+m.TaskCount
+		all.Groups, all.Tasks, all.Time = append(all.Groups, m.Groups...), all.Tasks+m.TaskCount, max(all.Time, m.assignedAt)
 	}
 	slices.Sort(all.Groups)
 	all.Groups = slices.Compact(all.Groups)

@@ -49,24 +49,42 @@ func (ps sourceOffsets) fact() snapshot.Fact[[]snapshot.ConnectorOffset] {
 	return snapshot.KnownFact(append([]snapshot.ConnectorOffset{}, out...))
 }
 
-// readSourceOffsets reads the source connector's offsets from the worker's offset storage topic. A key is
-// ["MirrorSourceConnector",{"cluster":"a","partition":0,"topic":"orders"}], a value {"offset":17}.
+// readSourceOffsets reads the source connector's offsets from the worker's offset storage topic.
 func (c *collector) readSourceOffsets(ctx context.Context, f *snapshot.Flow) {
-	type state struct {
-		keys    map[string]*sourcePartition // decoded keys, which recur with every commit; nil for those of other connectors
-		offsets sourceOffsets
+	byConnector, reason := c.readOffsetsTopic(ctx, f)
+	setStoredOffsets(f, byConnector[storedConnectorName(f, "MirrorSourceConnector")], reason)
+}
+
+// setStoredOffsets takes offsets together with a reason if only the newest records were read.
+func setStoredOffsets(f *snapshot.Flow, offsets sourceOffsets, reason *snapshot.UnknownReason) {
+	if reason == nil {
+		f.ConnectorOffsets = offsets.fact()
+		return
 	}
-	empty := func() state { return state{map[string]*sourcePartition{}, sourceOffsets{}} }
+	f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](reason)
+	if len(offsets) > 0 {
+		f.RecentConnectorOffsets = offsets.fact().OrZero()
+	}
+}
+
+// readOffsetsTopic returns the offsets in the flow's source by the name of the connector. A key is
+// ["MirrorSourceConnector",{"cluster":"a","partition":0,"topic":"orders"}], a value {"offset":17}.
+func (c *collector) readOffsetsTopic(ctx context.Context, f *snapshot.Flow) (map[string]sourceOffsets, *snapshot.UnknownReason) {
+	type state struct {
+		keys    map[string]*offsetKey // decoded keys, which recur with every commit; nil for those of other connectors
+		offsets map[string]sourceOffsets
+	}
+	empty := func() state { return state{map[string]*offsetKey{}, map[string]sourceOffsets{}} }
 	stored, reason := readWorkerTopic(ctx, c, f, mm2.OffsetStorageTopic, empty, func(s state, r *kafka.Record) error {
-		p, isDecoded := s.keys[string(r.Key)]
+		key, isDecoded := s.keys[string(r.Key)]
 		if !isDecoded {
 			var err error
-			if p, err = decodeSourcePartition(r.Key, storedConnectorName(f, "MirrorSourceConnector")); err != nil {
+			if key, err = decodeOffsetKey(r.Key, f); err != nil {
 				return err
 			}
-			s.keys[string(r.Key)] = p
+			s.keys[string(r.Key)] = key
 		}
-		if p == nil {
+		if key == nil {
 			return nil
 		}
 		var o *sourceOffset
@@ -75,49 +93,65 @@ func (c *collector) readSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 				return err
 			}
 		}
-		s.offsets.put(f.Source, *p, o, r.Timestamp)
+		if s.offsets[key.connector] == nil {
+			s.offsets[key.connector] = sourceOffsets{}
+		}
+		s.offsets[key.connector].put(f.Source, key.partition, o, r.Timestamp)
 		return nil
 	})
-	if reason = explainForStrimzi(f, reason); reason != nil {
-		f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](reason)
-		if len(stored.offsets) > 0 {
-			f.RecentConnectorOffsets = stored.offsets.fact().OrZero()
-		}
-		return
-	}
-	f.ConnectorOffsets = stored.offsets.fact()
+	return stored.offsets, reason
 }
 
-// decodeSourcePartition decodes a key of the offset storage topic. It returns nil if the key belongs to another connector.
-func decodeSourcePartition(data []byte, connector string) (*sourcePartition, error) {
-	var key [2]json.RawMessage
-	if err := json.Unmarshal(data, &key); err != nil {
+type offsetKey struct {
+	connector string
+	partition sourcePartition
+}
+
+// decodeOffsetKey decodes a key of the offset storage topic. It returns nil unless the key can be of the flow's source connector.
+func decodeOffsetKey(data []byte, f *snapshot.Flow) (*offsetKey, error) {
+	var key offsetKey
+	if f.FoundWorker.Exists() { // any connector may write there, each with keys of its own form
+		if json.Unmarshal(data, &[]any{&key.connector, &key.partition}) != nil || key.partition.Cluster != f.Source {
+			return nil, nil
+		}
+		return &key, nil
+	}
+	var partition json.RawMessage
+	if err := json.Unmarshal(data, &[]any{&key.connector, &partition}); err != nil || key.connector != storedConnectorName(f, "MirrorSourceConnector") {
 		return nil, err
 	}
-	var name string
-	if err := json.Unmarshal(key[0], &name); err != nil || name != connector {
-		return nil, err
-	}
-	p := &sourcePartition{}
-	return p, json.Unmarshal(key[1], p)
+	return &key, json.Unmarshal(partition, &key.partition)
 }
 
 // fetchSourceOffsets reads the offsets of all source connectors from the Connect REST API (KIP-875).
 func (c *collector) fetchSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 	if f.SourceConnector == "" {
-		f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](&snapshot.UnknownReason{Code: snapshot.ReasonNoOrigin, Why: "the Connect cluster has no MirrorSourceConnector for " + f.Name()})
+		setStoredOffsets(f, nil, noSourceConnector(f))
 		return
 	}
+	byConnector := map[string]sourceOffsets{}
+	for _, connector := range sourceConnectors(f) {
+		own, reason := c.fetchOffsetsOf(ctx, f, connector.Name)
+		if reason != nil {
+			setStoredOffsets(f, nil, reason)
+			return
+		}
+		byConnector[connector.Name] = own
+	}
+	setStoredOffsets(f, offsetsOfAll(f, byConnector), nil)
+}
+
+func noSourceConnector(f *snapshot.Flow) *snapshot.UnknownReason {
+	return &snapshot.UnknownReason{Code: snapshot.ReasonNoOrigin, Why: "the Connect cluster has no MirrorSourceConnector for " + f.Name()}
+}
+
+// offsetsOfAll merges the offsets of the flow's source connectors.
+func offsetsOfAll(f *snapshot.Flow, byConnector map[string]sourceOffsets) sourceOffsets {
 	all, connectors := sourceOffsets{}, sourceConnectors(f)
 	isReplicated := topicMatcher(connectors...)
 	for _, connector := range connectors {
-		own, reason := c.fetchOffsetsOf(ctx, f, connector.Name)
-		if reason != nil {
-			f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](reason)
-			return
-		}
 		isOwn := topicMatcher(connector)
-		for partition, offset := range own {
+		for partition, offset := range byConnector[connector.Name] {
 			// Connect keeps the offsets of a topic that has since been given to another connector.
 			isLeftOver := !isOwn(partition.Topic) && isReplicated(partition.Topic)
 			if other, isShared := all[partition]; !isLeftOver && (!isShared || offset.Offset > other.Offset) {
@@ -125,7 +159,7 @@ func (c *collector) fetchSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 			}
 		}
 	}
-	f.ConnectorOffsets = all.fact()
+	return all
 }
 
 func (c *collector) fetchOffsetsOf(ctx context.Context, f *snapshot.Flow, connector string) (sourceOffsets, *snapshot.UnknownReason) {

@@ -1,7 +1,7 @@
 package collect
 
 import (
-	"strings"
+	"maps"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -16,53 +16,41 @@ func storedConnectorName(f *snapshot.Flow, class string) string {
 	return class
 }
 
-// workerCluster returns the cluster that holds the worker's topics: the target, unless a Strimzi resource names another.
+// workerCluster returns the cluster that holds the worker's topics: the target, unless they were found on the source or a
+// Strimzi resource names another.
 func (c *collector) workerCluster(f *snapshot.Flow) *cluster {
+	if found := c.byAlias[f.FoundWorker.Cluster]; found != nil {
+		return found
+	}
 	if r := f.Resource; r != nil && c.byAlias[r.WorkerCluster] != nil {
 		return c.byAlias[r.WorkerCluster]
 	}
 	return c.byAlias[f.Target]
 }
 
-// explainForStrimzi replaces the explanation of a missing Connect internal topic with one that fits a flow run by Strimzi.
-func explainForStrimzi(f *snapshot.Flow, reason *snapshot.UnknownReason) *snapshot.UnknownReason {
-	if reason == nil || reason.Code != snapshot.ReasonNoOrigin || f.Mode != mm2.ModeStrimzi {
-		return reason
+// missingTopicReason explains why one of the worker's topics does not exist.
+func missingTopicReason(f *snapshot.Flow, cluster, topic string) *snapshot.UnknownReason {
+	reason := &snapshot.UnknownReason{Code: snapshot.ReasonNoOrigin, Cluster: cluster, API: "Metadata " + topic}
+	switch {
+	case f.FoundWorker.Exists():
+		reason.Why = "the topic of the Connect worker has been deleted"
+	case f.Mode == mm2.ModeStrimzi:
+		reason.Why = "the topic in which this resource's worker stores what it runs does not exist: the operator has not started the worker, " +
+			"or runs it from a different version of the resource"
+	default:
+		reason.Why = "the topic does not exist: MirrorMaker 2 has not run this flow in dedicated mode, or its worker uses different topic names"
 	}
-	unknown := *reason
-	unknown.Why = "the topic in which this resource's worker stores what it runs does not exist: the operator has not started the worker, " +
-		"or runs it from a different version of the resource"
-	return &unknown
-}
-
-// classOf returns the connector class for a stored connector name, and false if the connector belongs to another flow.
-func classOf(f *snapshot.Flow, name string) (string, bool) {
-	for _, class := range connectorClasses {
-		if name == storedConnectorName(f, class) {
-			return class, true
-		}
-	}
-	return name, f.Mode != mm2.ModeStrimzi
+	return reason
 }
 
 // configsOfFlow picks a Strimzi flow's config records and renames their keys as in dedicated mode. For other flows it returns recs.
-func configsOfFlow(f *snapshot.Flow, recs map[string]configRecord) map[string]configRecord {
+func configsOfFlow(f *snapshot.Flow, recs configRecords) configRecords {
 	if f.Mode != mm2.ModeStrimzi {
 		return recs
 	}
-	out := map[string]configRecord{}
-	for key, r := range recs {
-		for _, class := range connectorClasses {
-			name := storedConnectorName(f, class)
-			for _, kind := range []string{"connector-", "commit-", "target-state-"} {
-				if key == kind+name {
-					out[kind+class] = r
-				}
-			}
-			if number, ok := strings.CutPrefix(key, "task-"+name+"-"); ok {
-				out["task-"+class+"-"+number] = r
-			}
-		}
+	out := configRecords{}
+	for _, class := range connectorClasses {
+		maps.Copy(out, recs.of(storedConnectorName(f, class), class))
 	}
 	return out
 }

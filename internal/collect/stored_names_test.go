@@ -40,13 +40,11 @@ func TestStrimziConnectorNamesSelectFlow(t *testing.T) {
 	if d := cmp.Diff(snapshot.AssignedGroups{Groups: []string{"audit", "billing"}, Tasks: 1, Time: 7}, assigned); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
 	}
-	for name, want := range map[string]bool{"a->b.MirrorSourceConnector": true, "c->b.MirrorSourceConnector": false, "MirrorSourceConnector": false} {
-		if class, ok := classOf(f, name); ok != want || ok && class != "MirrorSourceConnector" {
-			t.Errorf("%s: %s, %v", name, class, ok)
-		}
+	if name := storedConnectorName(f, "MirrorSourceConnector"); name != "a->b.MirrorSourceConnector" {
+		t.Errorf("Strimzi: %s", name)
 	}
 	dedicated := &snapshot.Flow{Source: "a", Target: "b", Mode: "dedicated"}
-	if class, ok := classOf(dedicated, "MirrorSourceConnector"); !ok || class != "MirrorSourceConnector" {
-		t.Errorf("dedicated: %s, %v", class, ok)
+	if name := storedConnectorName(dedicated, "MirrorSourceConnector"); name != "MirrorSourceConnector" {
+		t.Errorf("dedicated: %s", name)
 	}
 }

@@ -49,6 +49,8 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	pair := collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta, InternalTopics: s.Request.InternalTopics}
+	pair.SourceServers, pair.TargetServers = src.Bootstrap, dst.Bootstrap
+	pair.FindsConnectWorker = o.ReadsConnectTopics && len(o.ConnectURL) == 0
 	sourceErr := src.Client.Connect(reading)
 	if isUnreachable(sourceErr) && o.MayLackSource && dst.Client.Connect(reading) == nil {
 		if found, isFound := collect.DiscoverFlowOnTarget(reading, pair); isFound {

@@ -48,6 +48,9 @@ type Config struct {
 	// MayLackSource lets the target alone show the flow, if only addresses are given and the source is unreachable. That
 	// is a guess, which a long-running command should not keep.
 	MayLackSource bool
+	// ReadsConnectTopics looks for the topics of a Connect worker. With only addresses, they show the connectors; beside
+	// ConnectURL, they date the tasks. A diagnosis needs that, and a command that sets offsets should not wait for it.
+	ReadsConnectTopics bool
 
 	ReadLimit wire.RateLimit // for each cluster
 	Pacers    *wire.Pacers   // shared by the sessions of a process; if nil, ReadLimit does not apply
@@ -314,7 +317,7 @@ func (o *Config) findFlowsAndClusters(ctx context.Context, s *Session, inputs *i
 	s.lintFindings, s.runInputs = o.lintFiles(inputs), o.runInputs(inputs)
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
 		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups), Passwords: s.Request.Passwords,
-		InternalTopics: s.Request.InternalTopics}
+		InternalTopics: s.Request.InternalTopics, DatesConnectTasks: o.ReadsConnectTopics}
 	s.Request.MM2Version, s.Request.MM2VersionFrom = o.declaredVersion(inputs)
 	s.Request.Files = collect.ConfigFiles{Deployment: inputs.Deployment, Connectors: inputs.Connectors}
 	if !o.AllowPasted && (inputs.ConfiguredByPaste || inputs.HasKafkaToolOutput()) {
