@@ -33,7 +33,7 @@ func (c *collector) readDetails(ctx context.Context, flows []snapshot.Flow) {
 		wg.Go(func() { cl.readBrokerConfigs(ctx) })
 		wg.Go(func() {
 			cl.readACLs(ctx, aclResources{topics, groups}.isAffectedBy)
-			if cl.UsesMM2Credentials && !cl.out.Acls.Absent() {
+			if (cl.UsesMM2Credentials || cl.out.IsReadWithoutLogin()) && !cl.out.Acls.Absent() {
 				cl.readPermissions(ctx, resourcesUsedOn(cl.Alias, flows, topics))
 			}
 		})

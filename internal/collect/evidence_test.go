@@ -19,7 +19,7 @@ func TestAuthorizedOperationsOfMM2Credentials(t *testing.T) {
 		f := mirror(a, b, flowAB(), "a.orders")
 		for _, isMM2 := range []bool{false, true} {
 			source := a.open("a", "doctor", nil)
-			source.UsesMM2Credentials = isMM2
+			source.Principal, source.UsesMM2Credentials = "User:doctor", isMM2
 			c := clusterOf(t, run(t, []snapshot.Flow{f}, source, b.open("b", "", nil)), "a")
 			orders, offsetSyncs := topicOf(c, "orders"), topicOf(c, syncs)
 			if orders.IsReadDenied != isMM2 || offsetSyncs.IsReadDenied || offsetSyncs.IsWriteDenied != isMM2 {

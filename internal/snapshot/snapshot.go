@@ -130,7 +130,7 @@ type Cluster struct {
 	// UsesMM2Credentials is set if mm2doctor connected with the credentials in MirrorMaker 2's configuration.
 	UsesMM2Credentials bool               `json:"mm2Credentials,omitempty"`
 	ConnectionFailure  *ConnectionFailure `json:"contact,omitempty"`
-	// Permissions is read only with MirrorMaker 2's credentials, from a cluster that has an authorizer.
+	// Permissions is read only with MirrorMaker 2's credentials or none, from a cluster that has an authorizer.
 	Permissions []Permission `json:"permissions,omitempty"`
 	// HiddenTopics lists topics that a flow uses, that are not in Topics, and that may exist nevertheless.
 	HiddenTopics []string `json:"hiddenTopics,omitempty"`
@@ -138,6 +138,11 @@ type Cluster struct {
 	Probes []TopicProbe `json:"probes,omitempty"`
 	// GroupPartitions maps each group to its __consumer_offsets partition. Only anonymised snapshots need it, as their IDs are hashed.
 	GroupPartitions map[string]int32 `json:"groupPartitions,omitempty"`
+}
+
+// IsReadWithoutLogin reports whether mm2doctor is known to have connected with PLAINTEXT.
+func (c *Cluster) IsReadWithoutLogin() bool {
+	return c.Principal == "" && !c.UsesMM2Credentials && c.CommandConfig == ""
 }
 
 // Acl is one ACL binding, with values as kafka-acls.sh prints them: "TOPIC", "LITERAL" or "PREFIXED", "READ", "ALLOW" or "DENY".
@@ -190,8 +195,8 @@ type Topic struct {
 	UnknownReason *UnknownReason      `json:"gap,omitempty"`
 	Partitions    []Partition         `json:"partitions"`
 	Config        Fact[[]ConfigEntry] `json:"config,omitzero"`
-	// IsReadDenied and IsWriteDenied come from mm2doctor's authorized operations (KIP-430), which are requested only if
-	// Cluster.UsesMM2Credentials is set.
+	// IsReadDenied and IsWriteDenied come from mm2doctor's authorized operations (KIP-430), which are requested only with
+	// Cluster.Permissions.
 	IsReadDenied  bool `json:"readDenied,omitempty"`
 	IsWriteDenied bool `json:"writeDenied,omitempty"`
 	// Partial is set if pasted CLI output shows only some partitions. A partition pasted without its leader has Replicas == 0.

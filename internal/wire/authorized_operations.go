@@ -103,7 +103,7 @@ func (c *Client) AuthorizedGroupOperations(ctx context.Context, groups []string)
 		case ErrorCodeOf(err).IsAuthorizationFailure(): // FindCoordinator was refused
 			authorized[id] = NotDescribable
 		case err != nil:
-			return nil, c.groupError(err, id)
+			omitted = c.groupError(err, id) // the answers for the other groups stand
 		}
 	}
 	return authorized, omitted
