@@ -41,7 +41,9 @@ func TestDenialsToMM2Credentials(t *testing.T) {
 			{Topic: "orders", Offset: 1099, Time: s.TakenAt},
 		})
 	}
-	ownCredentials := func(s *snapshot.Snapshot) { s.Clusters[0].UsesMM2Credentials = false }
+	ownCredentials := func(s *snapshot.Snapshot) {
+		s.Clusters[0].UsesMM2Credentials, s.Clusters[0].Principal = false, "User:ops"
+	}
 	onConnect := func(s *snapshot.Snapshot) { s.Flows[0].Mode = mm2.ModeConnect }
 	const readDenied = "the brokers of a deny READ on topic orders to the credentials in MirrorMaker 2's configuration"
 	runCheckCases(t, 602, []checkCase{

@@ -33,8 +33,9 @@ func TestOffsetThatIsNotRenewedIsNeverExitCode0(t *testing.T) {
 		{"group offset sync is turned off", billing, flows.ConnectURL, 30 * time.Second, false, 1, "BROKEN MM2D-301"},
 		{"a test consumer runs on the target", moderation, flows.File, 30 * time.Second, false, 3, "DEGRADED MM2D-302"},
 		{"an assign() job also runs on the target", sessions, flows.File, 3 * time.Minute, false, 3, "DEGRADED MM2D-308"},
-		{"an ACL refuses a group's commits on the target", billing, flows.File, 10 * time.Minute, true, 3, "PENDING"},
-		{"an ACL refuses a group's commits on the target", moderation, flows.File, 5 * time.Minute, false, 3, "PENDING"},
+		{"an ACL refuses a group's commits on the target", billing, flows.File, 10 * time.Minute, true, 1, "BROKEN MM2D-306"},
+		{"an ACL refuses a group's commits on the target", moderation, flows.File, 5 * time.Minute, false, 1, "BROKEN MM2D-306"},
+		{"an ACL hides a group on the source", billing, flows.File, 3 * time.Minute, false, 1, "BROKEN MM2D-003 MM2D-602"},
 		{"topics loses a topic", rateCache, flows.File, 30 * time.Second, false, 1, "BROKEN MM2D-204"},
 		{"groups.exclude gains a group", billing, flows.TwoAddresses, 10 * time.Minute, false, 3, "PENDING"},
 	} {
@@ -90,8 +91,8 @@ var knownFalseExit0 = map[uint64]bool{
 	100015: true,  // MirrorMaker 2 has just replaced the commit of a job that also runs on the target
 	100218: true,
 	100526: true,
-	100399: true, // a refused commit that is not yet overdue
-	100826: true,
+	100399: false, // a refused commit that is not yet overdue
+	100826: false,
 	100673: true, // with two addresses, a lagging group's checkpoint that has been frozen for three minutes
 }
 

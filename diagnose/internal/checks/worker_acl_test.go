@@ -26,7 +26,15 @@ func TestInconclusiveACLsGiveNoFinding(t *testing.T) {
 		{"rules not read", func(s *snapshot.Snapshot) {
 			s.Clusters[1].Acls = snapshot.UnknownFact[[]snapshot.Acl](&snapshot.UnknownReason{Code: "denied", Why: "x"})
 		}, false},
-		{"principal not known", func(s *snapshot.Snapshot) { s.Flows[0].Principal = snapshot.Principals{} }, false},
+		{"principal not known", func(s *snapshot.Snapshot) {
+			s.Flows[0].Principal, s.Clusters[1].Principal = snapshot.Principals{}, "User:ops"
+			flows.EditFact(&s.Clusters[1].Acls, func(acls *[]snapshot.Acl) { // another principal may commit
+				for _, resource := range []string{"GROUP", "TOPIC"} {
+					*acls = append(*acls, snapshot.Acl{Principal: "User:other", Host: "*", Resource: resource, Name: "*", Pattern: "LITERAL",
+						Operation: "READ", Permission: "ALLOW"})
+				}
+			})
+		}, false},
 		{"rules not asked for", func(s *snapshot.Snapshot) { s.Clusters[1].Acls = snapshot.Fact[[]snapshot.Acl]{} }, true},
 		{"no authorizer", func(s *snapshot.Snapshot) { s.Clusters[1].Acls = snapshot.AbsentFact[[]snapshot.Acl]() }, true},
 		{"a super user", func(s *snapshot.Snapshot) { setBrokerSetting(s, "super.users", "User:admin;User:mm2") }, true},
@@ -107,6 +115,52 @@ func TestMissingACLFromLog(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestCommitDenialWithoutPrincipalInSettings(t *testing.T) {
+	rule := func(permission, principal, operation, group string) snapshot.Acl {
+		return snapshot.Acl{Principal: "User:" + principal, Host: "*", Resource: "GROUP", Name: group, Pattern: "LITERAL",
+			Operation: operation, Permission: permission}
+	}
+	application := rule("ALLOW", "app", "READ", "app-00")
+	for _, c := range []struct {
+		name            string
+		login           string // mm2doctor's own. Without one, MirrorMaker 2 is anonymous too.
+		hidesSuperUsers bool
+		acls            []snapshot.Acl
+		wantCommand     string // "" for no finding
+	}{
+		{"only the application may read", "", false, []snapshot.Acl{application}, "--add --allow-principal User:ANONYMOUS --operation Read --group app-00"},
+		{"it may be a super user", "", true, []snapshot.Acl{application}, ""},
+		{"the group has no ACL", "", false, nil, ""},
+		{"a DENY beats an ALLOW", "", false, []snapshot.Acl{rule("ALLOW", "ANONYMOUS", "READ", "*"), rule("DENY", "ANONYMOUS", "READ", "app-00")},
+			"--remove --force --deny-principal User:ANONYMOUS"},
+		{"a DENY for everyone", "User:ops", false, []snapshot.Acl{application, rule("DENY", "*", "READ", "app-00")}, "--remove --force --deny-principal 'User:*'"},
+		{"it may share the application's principal", "User:ops", false, []snapshot.Acl{application}, ""},
+	} {
+		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-306/bundle.json")
+		s.Flows[0].Principal, s.Clusters[1].Principal, s.Clusters[1].Acls = snapshot.Principals{}, c.login, snapshot.KnownFact(c.acls)
+		flows.EditFact(&s.Clusters[1].Settings, func(settings *[]snapshot.ConfigEntry) {
+			at := slices.IndexFunc(*settings, func(e snapshot.ConfigEntry) bool { return e.Key == "super.users" })
+			(*settings)[at] = snapshot.ConfigEntry{Key: "super.users", Hidden: c.hidesSuperUsers}
+		})
+		flows.EditFact(&s.Flows[0].CheckpointSummary, func(summary *snapshot.CheckpointSummary) { // so that no commit is overdue
+			for i, c := range summary.Newest {
+				summary.Newest[i] = snapshot.Checkpoint{Group: c.Group, Topic: c.Topic, Partition: c.Partition, Upstream: c.Upstream,
+					Downstream: c.Downstream, Time: s.TakenAt}
+			}
+		})
+		r, _ := engine.Run(s, engine.Options{})
+		var steps []finding.FixStep
+		for _, f := range r.Findings {
+			if f.Code == 306 || f.Code == 602 {
+				steps = append(steps, f.Fixes[0].Steps...)
+			}
+		}
+		if hasFix := len(steps) > 0; hasFix != (c.wantCommand != "") || hasFix && !strings.Contains(steps[0].PlainCommand(), c.wantCommand) {
+			t.Errorf("%s: want %q first: %+v", c.name, c.wantCommand, steps)
 		}
 	}
 }

@@ -30,7 +30,8 @@ func aclsOf(f *flow.Flow, c *flow.Cluster) aclIndex {
 	})
 }
 
-// denies is false if the principal or the ACLs are unknown.
+// denies is false if the principal or the ACLs are unknown. It is also false for a client without a login: a cluster that admits those
+// mostly makes them super users, or opens the resources without ACLs to everyone, and the brokers withhold both settings.
 func (x aclIndex) denies(principal string, op access.Operation) bool {
-	return principal != "" && x.authorizerFor != nil && x.authorizerFor(op).Authorize(principal, op) == access.Denied
+	return principal != "" && principal != access.Anonymous && x.authorizerFor != nil && x.authorizerFor(op).Authorize(principal, op) == access.Denied
 }

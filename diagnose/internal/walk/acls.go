@@ -34,7 +34,7 @@ func (t *test) usesConnectorCredentials() bool {
 // hasSameCredentials reports whether the brokers treat mm2doctor as they treat the client that has the need.
 func (t *test) hasSameCredentials() bool {
 	isSamePrincipal := t.principal() != "" && t.principal() == t.Cluster.Principal
-	return (isSamePrincipal || t.usesConnectorCredentials() && t.Cluster.UsesMM2Credentials) && !areCredentialsInDoubt(t.flow)
+	return (isSamePrincipal || t.usesConnectorCredentials() && SharesPrincipal(t.flow, t.Cluster)) && !areCredentialsInDoubt(t.flow)
 }
 
 func (t *test) acl() State {
@@ -98,10 +98,10 @@ func (t *test) isAllowed(op access.Operation) tristate.Value {
 	if authorizer.DependsOnHost(t.Principal, op) {
 		return tristate.Unknown
 	}
-	if !acls.denies(t.Principal, op) {
+	if authorizer.Authorize(t.Principal, op) != access.Denied {
 		return tristate.Yes
 	}
-	if mayBeSuperUser := c.HidesSetting(access.KeySuperUsers) && !acls.isNamed[t.Principal]; mayBeSuperUser {
+	if mayBeSuperUser := c.HidesSetting(access.KeySuperUsers) && !acls.isNamed[t.Principal]; mayBeSuperUser || !acls.denies(t.Principal, op) {
 		return tristate.Unknown
 	}
 	t.MayBeAllowed = t.MayBeAllowed || authorizer.MayAllowEveryone(op)

@@ -38,13 +38,14 @@ func denialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 // findDenialsToMM2 returns nil if MirrorMaker 2 evidently performs one of the denied operations. It then runs with
 // other credentials, as when the input is a copy of its file with those of the user.
 func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
-	if !f.Src.UsesMM2Credentials && !f.Dst.UsesMM2Credentials {
+	isShared := map[*flow.Cluster]bool{f.Src: SharesPrincipal(f, f.Src), f.Dst: SharesPrincipal(f, f.Dst)}
+	if !isShared[f.Src] && !isShared[f.Dst] {
 		return map[clusterOperation]bool{}
 	}
 	denials, isContradicted := map[clusterOperation]bool{}, false
 	need := func(c *flow.Cluster, operations []access.Operation, isPerformed bool) {
 		for _, op := range operations {
-			if c.UsesMM2Credentials && c.DeniesToMM2Doctor(op) {
+			if isShared[c] && isDeniedToMM2Doctor(f, c, op) {
 				denials[clusterOperation{c.Alias, op}], isContradicted = true, isContradicted || isPerformed
 			}
 		}
@@ -83,10 +84,22 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 		if row.GroupFilterDecision().IsIncluded() {
 			hasNewCheckpoint := row.Part >= 0 && isRecent(row.CheckpointTime())
 			need(f.Src, Operations(steps.SourceGroup, row.Group, steps.ListGroups), hasNewCheckpoint)
+			if commits {
+				need(f.Dst, Operations(steps.TargetGroup, row.Group, steps.Commit), false)
+			}
 		}
 	}
 	if isContradicted {
 		return nil
 	}
 	return denials
+}
+
+// isDeniedToMM2Doctor is false if an ACL for one host decides, since MirrorMaker 2 may run on another.
+func isDeniedToMM2Doctor(f *flow.Flow, c *flow.Cluster, op access.Operation) bool {
+	if !c.DeniesToMM2Doctor(op) && (op.Resource != "GROUP" || brokersAnswer(f, c, op) != tristate.No) {
+		return false
+	}
+	acls := aclsOf(f, c).authorizerFor
+	return acls == nil || !acls(op).DependsOnHost(PrincipalOn(f, c), op)
 }

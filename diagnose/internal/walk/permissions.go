@@ -51,6 +51,10 @@ func ShortfallOf(f *flow.Flow, c *flow.Cluster, principal string) (s Shortfall) 
 			s.Untested = append(s.Untested, op)
 		}
 	}
+	// Without a login, the resources that have no ACL are mostly open to all, and their first ACL would lock the others out.
+	if principal == access.Anonymous {
+		s.Untested = nil
+	}
 	return s
 }
 

@@ -17,10 +17,38 @@ const minRevokedAgeMs = 60_000
 
 // PrincipalOn returns the principal of the flow's connectors, or "".
 func PrincipalOn(f *flow.Flow, c *flow.Cluster) string {
-	if c == f.Src || c.Alias == f.Source {
-		return f.Principal.Source
+	principal := f.Principal.Target
+	if c.Alias == f.Source {
+		principal = f.Principal.Source
 	}
-	return f.Principal.Target
+	if principal == "" && areBothAnonymous(f, c) {
+		return access.Anonymous
+	}
+	return principal
+}
+
+// SharesPrincipal reports whether the brokers know mm2doctor as the same principal as the flow's connectors.
+func SharesPrincipal(f *flow.Flow, c *flow.Cluster) bool {
+	return c.UsesMM2Credentials || PrincipalOn(f, c) == access.Anonymous
+}
+
+// areBothAnonymous reports whether the connectors use PLAINTEXT, and the cluster has admitted mm2doctor in the same way.
+func areBothAnonymous(f *flow.Flow, c *flow.Cluster) bool {
+	if !c.IsReadWithoutLogin() || c.ConnectionFailure != nil {
+		return false
+	}
+	ownKey := "target.cluster.security.protocol"
+	if c.Alias == f.Source {
+		ownKey = "source.cluster.security.protocol"
+	}
+	for _, connector := range flow.SourceAndCheckpointConnectors {
+		for _, key := range []string{"security.protocol", ownKey} {
+			if !f.Setting(connector, key).Absent() && f.SettingEquals(connector, key, "PLAINTEXT") != tristate.Yes {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // IsDenied reports whether the brokers or their ACLs deny an operation to the flow's connectors.
@@ -29,7 +57,24 @@ func IsDenied(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
 }
 
 func isDeniedByACLs(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
-	return aclsOf(f, c).denies(PrincipalOn(f, c), operation)
+	return aclsOf(f, c).denies(PrincipalOn(f, c), operation) && !isAllowedToMM2(f, c, operation)
+}
+
+func isAllowedToMM2(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
+	return brokersAnswer(f, c, operation) == tristate.Yes && SharesPrincipal(f, c) && !areCredentialsInDoubt(f)
+}
+
+// IsLockedOut reports whether a resource has ACLs, and they leave a principal out or, if that is "", everyone. Unlike IsDenied,
+// it does not depend on allow.everyone.if.no.acl.found. A super user is never locked out, but the brokers may withhold who is one.
+func IsLockedOut(f *flow.Flow, c *flow.Cluster, principal string, op access.Operation) bool {
+	aclsFor := aclsOf(f, c).authorizerFor
+	switch {
+	case aclsFor == nil || len(aclsFor(op).ACLs()) == 0 || isAllowedToMM2(f, c, op):
+		return false
+	case principal == "":
+		return aclsFor(op).DeniesEveryone(op)
+	}
+	return aclsFor(op).Authorize(principal, op) == access.Denied
 }
 
 // DeniedOperations returns those of the operations that are denied. CREATE on the cluster implies CREATE on a topic.
@@ -55,7 +100,7 @@ func DeniedOperations(f *flow.Flow, c *flow.Cluster, operations []access.Operati
 func IsPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
 	wasWrittenDespiteACLs := func(topic string, lastWrite, intervalMs int64) bool {
 		ageMs := f.Model.SnapshotEndMs - lastWrite
-		if lastWrite == 0 || ageMs >= recentWriteMaxAgeMs || !IsDenied(f, c, access.TopicOperation("WRITE", topic)) {
+		if lastWrite == 0 || ageMs >= recentWriteMaxAgeMs || !aclsOf(f, c).denies(PrincipalOn(f, c), access.TopicOperation("WRITE", topic)) {
 			return false
 		}
 		// Other ACLs show that the brokers know the name. The right may have been revoked since the last write.

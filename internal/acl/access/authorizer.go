@@ -36,6 +36,9 @@ func (a Operation) String() string {
 	return a.Operation + " on " + strings.ToLower(a.Resource) + " " + a.Name
 }
 
+// Anonymous is the principal of every client of a PLAINTEXT listener.
+const Anonymous = "User:ANONYMOUS"
+
 const ClusterResourceName = "kafka-cluster"
 
 // authorizers are the authorizer classes that this package can evaluate. All three apply the same rules: SimpleAclAuthorizer (up to 2.3),

@@ -64,3 +64,18 @@ func (authorizer Authorizer) AllowsNobody(op Operation) bool {
 	acls := slices.DeleteFunc(slices.Clone(authorizer.rules), func(a snapshot.Acl) bool { return !matchesResource(a, op) })
 	return len(acls) > 0 && !slices.ContainsFunc(acls, func(a snapshot.Acl) bool { return aclAllowsOperation(a, op) })
 }
+
+// AllowedPrincipals returns the principals that an ACL names, and that may perform the operation from at least one host.
+func (authorizer Authorizer) AllowedPrincipals(op Operation) (principals []string) {
+	for _, a := range authorizer.rules {
+		if !slices.Contains(principals, a.Principal) && authorizer.Grants(a.Principal, op) {
+			principals = append(principals, a.Principal)
+		}
+	}
+	return principals
+}
+
+// DeniesEveryone reports whether the operation is denied whatever the principal is, unless the brokers withhold a super user.
+func (authorizer Authorizer) DeniesEveryone(op Operation) bool {
+	return len(authorizer.superUsers) == 0 && authorizer.Authorize(everyone, op) == Denied && len(authorizer.AllowedPrincipals(op)) == 0
+}

@@ -19,7 +19,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // ACLChecks detect ACLs that MirrorMaker 2 lacks for internal topics, replicated topics, groups and commits on the
@@ -168,38 +167,9 @@ func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	}
 	checkpoints, known := f.CheckpointSummary.Value()
 	isOfGroup := func(c snapshot.Checkpoint) bool { return c.Group == group }
-	d.hasSymptom = known && !slices.ContainsFunc(checkpoints.Newest, isOfGroup)
+	isHidden := walk.IsDeniedToMM2(f, f.Src, access.GroupOperation("DESCRIBE", group))
+	d.hasSymptom = isHidden || known && !slices.ContainsFunc(checkpoints.Newest, isOfGroup)
 	return d
-}
-
-var commitACLs = check.Check{
-	Code:          codes.GroupOffsetCommitDenied,
-	Granularity:   finding.PerGroupPartition,
-	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup,
-	Applies:       mayLackCommitACLs,
-}.OnRow(findCommitDenial)
-
-func mayLackCommitACLs(model *flow.Model, s flow.CheckSubject) bool {
-	return flow.AwaitsGroupOffsetSync(model, s) && canEvaluateACLs(model, s)
-}
-
-// findCommitDenial reports a pending checkpoint that cannot be committed for lack of READ on the group or the target
-// topic.
-func findCommitDenial(row flow.GroupPartition) check.Problem {
-	f := row.Flow
-	if f.IsGroupOffsetSyncOn() != tristate.Yes {
-		return nil // MirrorMaker 2 does not try to commit
-	}
-	d := aclDenial{flow: f, subject: row.FindingSubject(), hasSymptom: true}
-	d.addIfDenied(f.Dst, walk.Operations(steps.TargetGroup, row.Group, steps.Commit)...)
-	d.addIfDenied(f.Dst, walk.Operations(steps.TargetTopic, row.TargetTopicName, steps.Commit)...)
-	d.fallBackOnLog(func(m snapshot.LogMessage) bool {
-		return m.Group == row.Group && isCommitFailure(m) && (m.Topic == "" || m.Topic == row.TargetTopicName)
-	})
-	if d.isEmpty() {
-		return nil
-	}
-	return commitDenial{aclDenial: d, row: row}
 }
 
 // aclDenial lists the permissions that MirrorMaker 2 needs and does not have.
@@ -208,18 +178,27 @@ type aclDenial struct {
 	slug               finding.Slug
 	subject            finding.Subject
 	onSource, onTarget []access.Operation
+	targetPrincipal    string               // set if MirrorMaker 2's settings do not name it
 	log                *snapshot.LogMessage // authorization error in MirrorMaker 2's log, if the ACLs show no denial
 	hasSymptom         bool                 // the clusters show that the operation is failing now
 }
 
 func (d aclDenial) isEmpty() bool { return len(d.onSource)+len(d.onTarget) == 0 && d.log == nil }
 
+// principalOn returns "" if the principal is unknown.
+func (d aclDenial) principalOn(c *flow.Cluster) string {
+	if c == d.flow.Dst && d.targetPrincipal != "" {
+		return d.targetPrincipal
+	}
+	return walk.PrincipalOn(d.flow, c)
+}
+
 // addIfDenied records each of the operations that the cluster's ACLs deny to MirrorMaker 2.
 func (d *aclDenial) addIfDenied(c *flow.Cluster, operations ...access.Operation) {
-	if walk.IsPrincipalInDoubt(d.flow, c) {
-		return
-	}
 	denied := walk.DeniedOperations(d.flow, c, operations)
+	if walk.IsPrincipalInDoubt(d.flow, c) { // then only the brokers' own answers count
+		denied = slices.DeleteFunc(denied, func(op access.Operation) bool { return !walk.IsDeniedToMM2(d.flow, c, op) })
+	}
 	list := &d.onTarget
 	if c == d.flow.Src {
 		list = &d.onSource
@@ -247,6 +226,10 @@ func (d aclDenial) Finding() *finding.Finding {
 		Subject: d.subject,
 		Consequence: "MirrorMaker 2's operations that need the missing permission fail. Most versions do not log " +
 			"this clearly.",
+	}
+	if d.slug == slugs.ACLMissingGroup {
+		fd.Title = "MirrorMaker 2 may not read the offsets of group " + d.subject.Group + " on " + f.Source
+		fd.Consequence = "The group gets no further checkpoints."
 	}
 	var causes []string
 	if len(d.onSource) > 0 {
@@ -280,11 +263,16 @@ func (d aclDenial) isTolerated() bool {
 
 // describeACLs adds the evidence for the operations that one cluster denies, and returns the cause.
 func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []access.Operation) string {
-	principal, missing := cmp.Or(walk.PrincipalOn(d.flow, c), unknownPrincipal), operationsText(denied, len(denied))
+	principal, missing := cmp.Or(d.principalOn(c), unknownPrincipal), operationsText(denied, len(denied))
 	addDenialEvidence(fd, c, principal, denied)
-	if !slices.ContainsFunc(denied, func(op access.Operation) bool { return !walk.IsDeniedToMM2(d.flow, c, op) }) {
-		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration",
-			c.Alias, missing)
+	isByBrokers := !slices.ContainsFunc(denied, func(op access.Operation) bool { return !walk.IsDeniedToMM2(d.flow, c, op) })
+	switch {
+	case isByBrokers && c.UsesMM2Credentials:
+		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration", c.Alias, missing)
+	case isByBrokers:
+		return fmt.Sprintf("the brokers of %s deny %s to MirrorMaker 2, which connects as %s", c.Alias, missing, principal)
+	case principal == unknownPrincipal:
+		return fmt.Sprintf("the ACLs on %s grant %s to no principal", c.Alias, missing)
 	}
 	return fmt.Sprintf("the ACLs on %s do not grant %s to %s", c.Alias, missing, principal) +
 		hiddenExceptionsText(c, denied)
@@ -348,7 +336,7 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 		}
 	}
 	if len(onSource)+len(onTarget) > 0 {
-		return grantACLsFixes(f, refusalOfConnectors(f, f.Src, onSource), refusalOfConnectors(f, f.Dst, onTarget))
+		return grantACLsFixes(f, refusalOfConnectors(f, f.Src, onSource), refusal{f.Dst, d.principalOn(f.Dst), onTarget})
 	}
 	// The denial is known only from MirrorMaker 2's log, so the fix cannot name the exact ACLs to grant.
 	text := "Grant MirrorMaker 2's principal access to the resource named in the log message, then restart " +
@@ -364,11 +352,15 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 
 // connectorsToRestart returns the connectors to restart after granting the operations. The source connector reads
 // source topics and writes target topics and offset syncs; all other permissions are the checkpoint connector's.
+// It returns nil if MirrorMaker 2 tries all the operations again by itself.
 func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []access.Operation) repair.RestartStep {
 	var source, checkpoint bool
 	for _, r := range granted {
 		if r.Operation == "ALTER_CONFIGS" {
 			continue // the source connector tries that again at each sync of topic settings
+		}
+		if c == f.Dst && isOnConsumerGroup(f, r) {
+			continue // each group offset sync tries the commit again
 		}
 		readsTargetOrSyncs := r.Operation == "READ" && (c == f.Dst || r.Name == f.SyncsTopic)
 		isOfWorker := r.Resource == "TRANSACTIONAL_ID" || r.Name == f.WorkerName(mm2.OffsetStorageTopic)
@@ -386,28 +378,8 @@ func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []access.Operati
 		return flow.SourceAndCheckpointConnectors
 	case source:
 		return repair.RestartStep{flow.SourceConnectorClass}
+	case checkpoint:
+		return repair.RestartStep{flow.CheckpointConnectorClass}
 	}
-	return repair.RestartStep{flow.CheckpointConnectorClass}
-}
-
-// commitDenial is a missing ACL that keeps a checkpoint from being committed on the target.
-type commitDenial struct {
-	aclDenial
-	row flow.GroupPartition
-}
-
-func (p commitDenial) Finding() *finding.Finding {
-	f, row := p.flow, p.row
-	checkpoint, targetOffset, hasOffset, _ := row.CompareTargetWithCheckpoint()
-	fd := p.aclDenial.Finding()
-	fd.Severity = finding.Error
-	fd.Cause += fmt.Sprintf(". The offset of %s for %s-%d on %s stays at %s instead of %d",
-		row.Group, row.Topic, row.Part, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset), checkpoint.Downstream)
-	fd.Consequence = "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
-		"no offset. The broker rejects MirrorMaker 2's commits (GROUP_AUTHORIZATION_FAILED or " +
-		"TOPIC_AUTHORIZATION_FAILED). Before 3.4.0, MirrorMaker 2 does not log these errors."
-	fd.AddEvidence("C", f.Model.FormatCheckpoint(checkpoint))
-	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(targetOffset, hasOffset))
-	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
-	return fd
+	return nil
 }

@@ -84,14 +84,12 @@ func aclsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 	return first
 }
 
-func isReadWithoutLogin(c *flow.Cluster) bool {
-	return c.Principal == "" && !c.UsesMM2Credentials && (c.CommandConfig == "" || c.HasPlaintextConfig)
-}
+func isReadWithoutLogin(c *flow.Cluster) bool { return c.IsReadWithoutLogin() || c.HasPlaintextConfig }
 
 func principalUnknownReason(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReason {
 	reason := &snapshot.UnknownReason{Code: snapshot.ReasonUndetermined, Cluster: c.Alias}
 	switch principal := walk.PrincipalOn(f, c); {
-	case principal == "":
+	case principal == "", principal == access.Anonymous && len(c.Permissions) == 0:
 		reason.Why = "MirrorMaker 2's principal is unknown, so its permissions cannot be derived from the ACLs"
 		if isReadWithoutLogin(c) && !isFlowFailing(f) {
 			reason.Code = snapshot.ReasonNoLogin

@@ -51,8 +51,11 @@ func grantACLsFixes(f *flow.Flow, refusals ...refusal) []repair.Fix {
 		if fix.Mode == mm2.ModeStrimzi && (len(fix.Steps) == 0 || f.Mode != mm2.ModeStrimzi) {
 			continue // the fix that edits a KafkaUser only makes sense with Strimzi, and only for adding ACLs
 		}
-		fix.Steps = slices.Concat(changes.removals, fix.Steps, []repair.Step{restartStep(f, changes.restart)}, setOffsets)
-		fix.WaitMs = repair.RestartToFirstCommitMs(f)
+		fix.Steps, fix.WaitMs = slices.Concat(changes.removals, fix.Steps), repair.NextCommitWaitMs(f)
+		if changes.restart != nil {
+			fix.Steps, fix.WaitMs = append(fix.Steps, restartStep(f, changes.restart)), repair.RestartToFirstCommitMs(f)
+		}
+		fix.Steps = append(fix.Steps, setOffsets...)
 		out = append(out, fix)
 	}
 	return out
@@ -70,6 +73,9 @@ func mayHaveLostSyncs(row flow.GroupPartition) bool {
 // add removes only the DENY ACLs that the finding names. Any other may be meant to keep a topic from being replicated.
 func (c *aclChanges) add(r refusal, shortfall walk.Shortfall) {
 	principal := cmp.Or(r.principal, unknownPrincipal)
+	if len(r.denied) > 0 && !slices.ContainsFunc(r.denied, c.mayHideOtherDenials) {
+		shortfall.Untested, shortfall.MayLackACLSync = nil, false
+	}
 	authorizer, _ := r.cluster.Authorizer()
 	toAllow, removals := repair.PlanACLChanges(r.cluster, authorizer.ByResource(), principal, r.denied, true)
 	alsoToAllow, _ := repair.PlanACLChanges(r.cluster, authorizer.ByResource(), principal, shortfall.Denied, true)
@@ -84,13 +90,23 @@ func (c *aclChanges) add(r refusal, shortfall walk.Shortfall) {
 	all := slices.Concat(r.denied, shortfall.Denied, shortfall.Untested)
 	if restart := connectorsToRestart(c.flow, r.cluster, all); c.restart == nil {
 		c.restart = restart
-	} else if !slices.Equal(restart, c.restart) {
+	} else if restart != nil && !slices.Equal(restart, c.restart) {
 		c.restart = flow.SourceAndCheckpointConnectors
 	}
 
 	c.noteIf(r.principal == "", "PRINCIPAL is the name that MirrorMaker 2 authenticates as.")
 	c.noteIf(len(removals) > 0, "A DENY ACL overrides every ALLOW ACL and must be removed.")
+	c.noteIf(r.cluster.Acls.Unknown() && len(r.denied) > 0, "The ACLs could not be read: if one is a DENY, remove it.")
 	c.noteIf(shortfall.MayLackACLSync, "Alter on the cluster is left out: only sync.topic.acls.enabled needs it.")
+}
+
+// mayHideOtherDenials is false for one consumer group in a flow that serves others: those show that all the steps work.
+func (c *aclChanges) mayHideOtherDenials(op access.Operation) bool {
+	return !isOnConsumerGroup(c.flow, op) || !c.flow.HasSyncedAnyGroup()
+}
+
+func isOnConsumerGroup(f *flow.Flow, op access.Operation) bool {
+	return op.Resource == "GROUP" && op.Name != f.WorkerName(mm2.WorkerGroupID)
 }
 
 func (c *aclChanges) noteIf(applies bool, sentence string) {
@@ -100,8 +116,10 @@ func (c *aclChanges) noteIf(applies bool, sentence string) {
 }
 
 func (c *aclChanges) text() string {
-	grant := fmt.Sprintf("Grant MirrorMaker 2 the permissions that its configuration needs on %s. Then restart the "+
-		"connectors, because they do not retry every denied request.", strings.Join(c.aliases, " and "))
+	grant := fmt.Sprintf("Grant MirrorMaker 2 the permissions that its configuration needs on %s.", strings.Join(c.aliases, " and "))
+	if c.restart != nil {
+		grant += " Then restart the connectors, because they do not retry every denied request."
+	}
 	return strings.Join(append([]string{grant}, c.notes...), " ")
 }
 
