@@ -19,7 +19,7 @@ type causeRule struct {
 
 var causeRules = listCauseRules()
 
-// listCauseRules turns causesOf into a list of rules. For each finding that belongs to a stage, such as replication or
+// listCauseRules turns breakages and causesOf into a list of rules. For each finding that belongs to a stage, such as replication or
 // commit, it puts one more rule first: an error that source and target are the same cluster explains every such
 // finding.
 func listCauseRules() (out []causeRule) {
@@ -27,7 +27,11 @@ func listCauseRules() (out []causeRule) {
 		if effect.Stage != finding.StageNone && effect.Code != codes.SameCluster {
 			out = append(out, causeRule{codes.SameCluster, effect.Code, isCauseAnError})
 		}
-		for _, cause := range causesOf[effect.Code] {
+		own := causesOf[effect.Code]
+		isNarrowed := func(c possibleCause) bool {
+			return slices.ContainsFunc(own, func(x possibleCause) bool { return x.code == c.code })
+		}
+		for _, cause := range append(slices.DeleteFunc(earlierBreakages(effect.Code), isNarrowed), own...) {
 			out = append(out, causeRule{cause.code, effect.Code, cause.when})
 		}
 	}

@@ -77,7 +77,7 @@ func (c chainChoice) groupKey() subjectKey {
 func (c chainChoice) chain(bySubject map[subjectKey][]*finding.Finding) finding.Chain {
 	row, faults := c.partition, chain.Faults{}
 	for _, fd := range covering(bySubject, subjectKey{row.Flow.Name(), row.Group, row.Topic, row.Part}) {
-		isOnlyRisk := isBackgroundFinding(fd) || isRiskToRecords(fd) || isOfOtherPath(fd, row)
+		isOnlyRisk := isBackgroundFinding(fd) || isRiskToRecords(fd) || !concernsRow(fd, row)
 		if fd.CodeText == c.result.Status || !isOnlyRisk {
 			stage := stageOfBrokenLink(fd, row)
 			faults[stage] = max(faults[stage], fd.Severity)

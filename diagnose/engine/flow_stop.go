@@ -25,13 +25,6 @@ type flowStop struct {
 	atHome map[string]bool
 }
 
-// stopCodes are the findings that end the work of a whole flow.
-var stopCodes = []finding.Code{
-	codes.SourceConnectorNotWorking, codes.OffsetSyncsDisabled, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.LocationMismatch,
-	codes.CheckpointConnectorNotWorking, codes.CheckpointsMissing, codes.CheckpointsEmpty, codes.CheckpointsOnWrongCluster,
-	codes.CheckpointTopicUnknown, codes.StoreLoadFailed, codes.GroupOffsetSyncDisabled,
-}
-
 // stopOfSymptom has the findings on a group that show a stop of the flow if the job does nothing for other groups either.
 var stopOfSymptom = map[finding.Code]finding.Stage{
 	codes.CheckpointBehind:       finding.StageCheckpoints,
@@ -81,10 +74,7 @@ func (e *engine) knownStop(f *flow.Flow) (gravest *candidate) {
 				continue // the target may reject the commits of this group alone
 			}
 		}
-		root := c.rootCause()
-		if gravest == nil || cmp.Or(cmp.Compare(root.finding.Severity, gravest.finding.Severity), cmp.Compare(gravest.finding.Stage, root.finding.Stage)) > 0 {
-			gravest = root
-		}
+		gravest = graverCause(gravest, c.rootCause())
 	}
 	return gravest
 }
@@ -105,7 +95,7 @@ func (c *candidate) stopsFlow() bool {
 	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
 		return fd.Severity == finding.Error
 	}
-	return slices.Contains(stopCodes, fd.Code) || fd.Kind == syncs.KindPolicyChanged
+	return breakageOf[fd.Code].reach == stops || fd.Kind == syncs.KindPolicyChanged
 }
 
 // groupsAtHome returns the groups that may consume on the source again, and rely on what has stopped for their offsets. known may be nil.
@@ -114,7 +104,7 @@ func groupsAtHome(rows []assessedPartition, known *candidate) map[string]bool {
 	for i := range rows {
 		row, result := rows[i].partition, rows[i].result
 		isUnused := result.Outcome == finding.OutcomeExcluded || result.Resume.IsBelowLogStart
-		if known != nil && isOfOtherPath(known.finding, row) {
+		if known != nil && !concernsRow(known.finding, row) {
 			continue
 		}
 		if !groups[row.Group] && !isUnused && !result.Resume.Moved && (row.Part < 0 || !offsetbounds.KeepsUp(row)) {

@@ -266,6 +266,7 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 		activity.LivenessUnknown: "untold",
 		activity.LivenessRunning: "yes",
 		activity.LivenessSuspect: "unknown",
+		activity.LivenessLeft:    "no",
 		activity.LivenessDown:    "no",
 	}[p]
 	if activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {

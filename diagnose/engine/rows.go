@@ -6,13 +6,11 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -110,7 +108,11 @@ func (e *engine) causeOf(row flow.GroupPartition, a outcome.Assessment, findings
 		return findings.loop
 	}
 	name := row.Flow.Name()
-	cause := e.statusFinding(row, a, findings.own[subjectKey{name, row.Group, row.Topic, row.Part}], findings.wide)
+	key := subjectKey{name, row.Group, row.Topic, row.Part}
+	cause := ownCause(row, a, findings.own[key])
+	if cause == nil && a.Status != outcome.StatusOK {
+		cause = e.breakageOnPath(row, a, covering(findings.wide, key))
+	}
 	if cause == nil && findings.ignoredSync != nil && a.Status == outcome.StatusOK && !row.TargetOffset().Known() {
 		return findings.ignoredSync // an expired commit needs no translation, but that is no sign of a working standby
 	}
@@ -120,44 +122,43 @@ func (e *engine) causeOf(row flow.GroupPartition, a outcome.Assessment, findings
 	return cause
 }
 
-// statusFinding picks the finding whose code becomes a group partition's status: the most severe root cause of the partition's findings. If
-// the partition has none, it picks a finding on the group, topic or flow that explains why the partition is not ok.
-func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, own []*candidate, wide map[subjectKey][]int) *candidate {
-	var best *candidate
-	better := func(t *candidate) bool {
-		if isRiskToRecords(t.finding) {
-			return false
-		}
-		return best == nil || t.finding.Severity > best.finding.Severity || t.finding.Severity == best.finding.Severity && t.finding.Stage < best.finding.Stage
-	}
-	for _, x := range own {
-		if isOnlyFigure(x.finding) || leavesCheckpointOpen(x, a) || x.finding.Severity == finding.Info && isOfOtherPath(x.rootCause().finding, row) {
-			continue
-		}
-		if t := x.rootCause(); t.finding.Kind != check.KindMayBePending && better(t) {
-			best = t
+// ownCause returns the gravest root cause of the findings on one group partition, or nil.
+func ownCause(row flow.GroupPartition, a outcome.Assessment, own []*candidate) (cause *candidate) {
+	for _, c := range own {
+		root := c.rootCause()
+		isOfOtherRows := c.finding.Severity == finding.Info && !concernsRow(root.finding, row)
+		if !isOnlyFigure(c.finding) && !leavesCheckpointOpen(c, a) && !isOfOtherRows && root.finding.Kind != check.KindMayBePending {
+			cause = graverCause(cause, root)
 		}
 	}
-	if best != nil || a.Status != outcome.StatusBlocked && a.Status != outcome.StatusPending && a.Status != outcome.StatusUnknown {
-		return best
-	}
-	around := covering(wide, subjectKey{row.Flow.Name(), row.Group, row.Topic, row.Part})
+	return cause
+}
+
+// breakageOnPath returns the gravest root cause of the wider findings that break a link for which the partition waits, or nil.
+// around has indexes into engine.candidates.
+func (e *engine) breakageOnPath(row flow.GroupPartition, a outcome.Assessment, around []int) (cause *candidate) {
 	slices.Sort(around) // on a tie, the earliest finding wins
 	for _, n := range around {
-		x := e.candidates[n]
-		t := x.rootCause()
-		if x.finding.Kind == check.KindHarmless || isOfOtherPath(x.finding, row) {
-			continue
-		}
-		isOfOtherStage := x.finding.Stage == finding.StageNone || x.finding.Stage > max(a.Stage, finding.StageCheckpoints)
-		if isOfOtherStage || a.Status == outcome.StatusPending && x.finding.Severity < finding.Warning {
-			continue
-		}
-		if better(t) {
-			best = t
+		c := e.candidates[n]
+		b, breaksLink := breakageOf[c.finding.Code]
+		isAwaited := breaksLink && c.finding.Stage != finding.StageNone && b.link <= max(a.Stage, finding.StageCheckpoints)
+		isHarmless := c.finding.Kind == check.KindHarmless || a.Status == outcome.StatusPending && c.finding.Severity < finding.Warning
+		if isAwaited && !isHarmless && concernsRow(c.finding, row) {
+			cause = graverCause(cause, c.rootCause())
 		}
 	}
-	return best
+	return cause
+}
+
+// graverCause prefers the more severe, and then that of the earlier link. a may be nil.
+func graverCause(a, b *candidate) *candidate {
+	if isRiskToRecords(b.finding) {
+		return a
+	}
+	if a == nil || cmp.Or(cmp.Compare(b.finding.Severity, a.finding.Severity), cmp.Compare(a.finding.Stage, b.finding.Stage)) > 0 {
+		return b
+	}
+	return a
 }
 
 // leavesCheckpointOpen reports whether a finding is ignored offset sync, and the partition has no current checkpoint either. Whoever
@@ -170,22 +171,6 @@ func leavesCheckpointOpen(c *candidate, a outcome.Assessment) bool {
 // isOnlyFigure reports whether a finding counts the duplicates that are normal. It explains no partition's state.
 func isOnlyFigure(f *finding.Finding) bool {
 	return f.Code == codes.TooManyDuplicates && f.Severity == finding.Info
-}
-
-// isOfOtherPath reports whether a finding on the flow or a topic concerns only other records than those that the group has yet to get.
-func isOfOtherPath(f *finding.Finding, row flow.GroupPartition) bool {
-	switch f.Code {
-	case codes.OffsetSyncRewound:
-		return syncs.HasPassedSyncRewind(row)
-	case codes.SourceConnectorNotWorking:
-		isOfOtherConnector := activity.StatusOf(row.Flow).IsReplicationDown() && !activity.StatusOf(row.SourceConnector()).IsReplicationDown()
-		return isOfOtherConnector || activity.HasOutlivedFailedTasks(row)
-	case codes.RecordsRejected:
-		return activity.HasOutlivedFailedTasks(row)
-	case codes.RecordsArriveTwice:
-		return len(row.Flow.SourceConnectorsOf(row.Topic)) == 1
-	}
-	return f.Slug == slugs.UnseenOppositeFlow
 }
 
 // isRiskToRecords reports whether a finding only warns that replicated records or Kafka Streams state may be wrong.

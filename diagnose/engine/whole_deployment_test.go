@@ -216,7 +216,7 @@ func TestPausedConnectorExplainsOnlyItsOwnTopics(t *testing.T) {
 		r, _ := Run(s, Options{})
 		found := flows.FindingOf(r, "MM2D-112")
 		orders := flow.NewModel(s).Flows[0].ResolveGroupPartition("", "orders", 0)
-		if found == nil || found.Subject.Connector != name || isOfOtherPath(found, orders) == hasOrders {
+		if found == nil || found.Subject.Connector != name || concernsRow(found, orders) != hasOrders {
 			t.Errorf("%s is paused: %+v", name, found)
 		}
 	}

@@ -2,6 +2,8 @@ package activity
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -17,6 +19,7 @@ const (
 	LivenessUnknown Liveness = iota // no evidence either way
 	LivenessRunning
 	LivenessSuspect // heartbeats are overdue, but MirrorMaker 2 may only be restarting
+	LivenessLeft    // it is not running now, since its workers have left their group; it may be restarting
 	LivenessDown    // MirrorMaker 2 has written nothing for longer than a restart takes
 )
 
@@ -32,6 +35,20 @@ const (
 const orphanedAfterMs = 6 * 60_000
 
 func detectLiveness(f *flow.Flow) (p Liveness, why string) {
+	p, why = livenessByWrites(f)
+	switch absence := describeAbsenceOfWorkers(f); {
+	case p == LivenessSuspect && hasJustShutDown(f): // as for a restart
+	case absence != "" && p == LivenessSuspect:
+		return LivenessLeft, absence + ", and " + strings.Replace(why, "MirrorMaker 2", "it", 1)
+	case absence != "" && p == LivenessUnknown:
+		return LivenessLeft, absence
+	case p == LivenessUnknown && HaveWorkersLeft(f): // they need not be those of this flow
+		return LivenessSuspect, fmt.Sprintf("the group %q of the Connect workers has no members", f.Dst.ConnectGroups()[0].ID)
+	}
+	return p, why
+}
+
+func livenessByWrites(f *flow.Flow) (p Liveness, why string) {
 	if p, why = unassignedLiveness(f); p != LivenessUnknown {
 		return p, why
 	}
@@ -57,7 +74,7 @@ func detectLiveness(f *flow.Flow) (p Liveness, why string) {
 	if s, ok := LastActivity(f); ok && f.Model.SnapshotStartMs-s.At < SuspectAfterMs+10_000 {
 		return LivenessRunning, ""
 	}
-	return abandonedGroupLiveness(f)
+	return LivenessUnknown, ""
 }
 
 // HeartbeatAgeAndIntervalMs returns a lower bound for the age of the last heartbeat, and the heartbeat interval, both in ms. It corrects for clock
@@ -277,4 +294,11 @@ func LastActivityNote(f *flow.Flow) string {
 		return ""
 	}
 	return fmt.Sprintf(" (its last activity was %s ago: %s)", finding.FormatAge(f.Model.SnapshotEndMs-s.At), finding.MM2ActivityLabel(s.What))
+}
+
+// hasJustShutDown reports whether a worker has released its tasks, which a crash does not, no longer ago than a restart takes.
+func hasJustShutDown(f *flow.Flow) bool {
+	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
+		return t.State == snapshot.Unassigned && f.Model.SnapshotStartMs-t.Time < downAfterMs
+	})
 }

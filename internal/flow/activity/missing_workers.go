@@ -14,19 +14,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// abandonedGroupLiveness is for a flow that has not written lately. The group of a Connect cluster is empty from the end
-// of its last worker until the broker removes it, up to ten minutes later.
-func abandonedGroupLiveness(f *flow.Flow) (Liveness, string) {
+// describeAbsenceOfWorkers returns "" unless the flow's own workers have left their group. That is empty from the end of its last
+// worker until the broker removes it, up to ten minutes later.
+func describeAbsenceOfWorkers(f *flow.Flow) string {
 	if group := workerGroupOf(f); group != nil && group.State.OrZero() == kafka.StateEmpty {
-		return LivenessSuspect, fmt.Sprintf("the group %q of MirrorMaker 2's workers has no members", group.ID)
+		return fmt.Sprintf("the group %q of MirrorMaker 2's workers has no members", group.ID)
 	}
 	if f.FoundWorker.HasLeft {
-		return LivenessSuspect, "the Connect workers that ran MirrorMaker 2's connectors have left their group"
+		return "the Connect workers that ran MirrorMaker 2's connectors have left their group"
 	}
-	if !HaveWorkersLeft(f) {
-		return LivenessUnknown, ""
-	}
-	return LivenessSuspect, fmt.Sprintf("the group %q of the Connect workers has no members", f.Dst.ConnectGroups()[0].ID)
+	return ""
 }
 
 // workerGroupOf returns the group that the processes of a dedicated MirrorMaker 2 join on the target, or nil. A process that

@@ -12,7 +12,7 @@ import (
 // its tasks RUNNING in the status topic, and dedicated mode writes heartbeats for a disabled flow too.
 func RunsSourceTasks(f *flow.Flow) tristate.Value {
 	state := StatusOf(f).Process
-	isSilent := state == LivenessSuspect || state == LivenessDown
+	isSilent := state >= LivenessSuspect
 	hasTask := slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
 		return t.Connector == flow.SourceConnectorClass && t.Task >= 0 && t.State == snapshot.Running
 	})

@@ -97,3 +97,8 @@ func (s *Status) RunsCheckpoints() (runs tristate.Value, evidence string) {
 	}
 	return tristate.Unknown, "it is unknown whether MirrorMaker 2 is running: " + f.Tasks.Reason().String()
 }
+
+// MayBeRestarting reports whether MirrorMaker 2 is silent, but not yet for longer than a restart takes.
+func (s *Status) MayBeRestarting() bool {
+	return s.Process == LivenessSuspect || s.Process == LivenessLeft
+}

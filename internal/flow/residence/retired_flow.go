@@ -125,7 +125,7 @@ func mayBeStoppedOnPurpose(f *flow.Flow) bool {
 	status := activity.StatusOf(f)
 	// A failover asks for the stop. A Connect worker that has died with the source has stopped the flow as well.
 	isWorkerGone := f.RunsOnConnect() && status.Process != activity.LivenessRunning && status.SignOfStop() != ""
-	wasToldToStop := HasRecordedFailover(f) && (status.Process == activity.LivenessSuspect || isWorkerGone)
+	wasToldToStop := HasRecordedFailover(f) && (status.MayBeRestarting() || isWorkerGone)
 	return status.IsHalted() || wasToldToStop || !f.RunsOnConnect() && status.IsDisabled
 }
 
@@ -133,7 +133,7 @@ func mayBeStoppedOnPurpose(f *flow.Flow) bool {
 // moved, nothing depends on which it is. move may be nil.
 func isStoppingAfterMove(f *flow.Flow, move *UnrecordedMove) bool {
 	isComplete := move != nil && move.IsConfirmed() && move.HasOwnRecords
-	return isComplete && activity.StatusOf(f).Process == activity.LivenessSuspect && !hasFailedTask(f)
+	return isComplete && activity.StatusOf(f).MayBeRestarting() && !hasFailedTask(f)
 }
 
 func hasFailedTask(f *flow.Flow) bool {

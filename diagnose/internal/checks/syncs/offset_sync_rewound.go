@@ -86,13 +86,13 @@ func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 	return state == snapshot.Known && t.Known && !t.Untranslatable && t.Sync.Offset < r.After.Offset
 }
 
-// HasPassedSyncRewind reports whether the partition's last rewind no longer concerns the group.
-func HasPassedSyncRewind(row flow.GroupPartition) bool {
+// IsBehindRewind is false once the partition's last rewind no longer concerns the group.
+func IsBehindRewind(row flow.GroupPartition) bool {
 	if change, isChange := policyChangeOf(row); isChange && change.mayStillReadEarlierTopic(row) {
-		return false
+		return true
 	}
 	r, exists := LastSyncRewind(row)
-	return exists && !IsGroupAffectedBySyncRewind(row, r) && r.unconsumedRepeats(row) <= 0
+	return !exists || IsGroupAffectedBySyncRewind(row, r) || r.unconsumedRepeats(row) > 0
 }
 
 func (r syncRewind) affectedRows() (out []flow.GroupPartition) {

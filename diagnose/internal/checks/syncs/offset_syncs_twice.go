@@ -3,14 +3,19 @@ package syncs
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var secondTopic = check.Check{
@@ -140,28 +145,28 @@ func findAbandonedTopic(f *flow.Flow) check.Problem {
 	return nil
 }
 
-// partitionsWithoutOldSyncs counts the partitions whose earliest records precede every sync in the offset-syncs topic
-// in use. It also returns the groups whose committed offset is among those records.
+// NeedsOtherTopic reports whether a second offset-syncs topic concerns a group: it waits for a checkpoint, and its offset syncs may be
+// in that topic.
+func NeedsOtherTopic(row flow.GroupPartition) bool {
+	isNewer := func(a abandonedTopic) bool { return isNewerThanSyncsTopic(a.f, a.topic) }
+	return lacksOldSync(row) || slices.ContainsFunc(otherSyncsTopics(row.Flow), isNewer)
+}
+
+// lacksOldSync reports whether a group's commit precedes every offset sync in the topic in use, and has no checkpoint yet.
+func lacksOldSync(row flow.GroupPartition) bool {
+	commit, syncs := row.SourceOffset().ValueOr(-1), row.SyncSummary().OrZero()
+	isBeforeSyncs := syncs == nil && hasTargetRecords(row) || syncs != nil && syncs.Oldest.Downstream > 0 && commit < syncs.Oldest.Upstream
+	needsCheckpoint := commit >= 0 && (!row.Checkpoint().Known() || offsetbounds.HasPassedCheckpoint(row))
+	return isBeforeSyncs && needsCheckpoint && row.PassesCheckpointFilters().ValueOr(true) && outcome.LeftoverOf(row) == outcome.NoLeftover
+}
+
+// partitionsWithoutOldSyncs counts the partitions that have groups for which lacksOldSync holds, and returns those groups.
 func partitionsWithoutOldSyncs(f *flow.Flow) (partitions int, groups []string) {
-	seen := map[string]bool{}
-	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
-		syncs, ok := s.Row.SyncSummary().Value()
-		if s.Flow != f || !ok || syncs.Oldest.Downstream == 0 {
-			continue
-		}
-		if start, ok := s.Row.SourcePartition().OrZero().Start.Value(); ok && syncs.Oldest.Upstream <= start {
-			continue
-		}
-		partitions++
-		below, _ := s.Row.GroupsCommittedBelow(syncs.Oldest.Upstream)
-		for _, g := range below {
-			if !seen[g] {
-				seen[g] = true
-				groups = append(groups, g)
-			}
-		}
+	isCounted := map[kafka.TopicPartition]bool{}
+	for _, row := range check.RowsWhere(f.GroupPartitions, lacksOldSync) {
+		isCounted[kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}], groups = true, append(groups, row.Group)
 	}
-	return partitions, groups
+	return len(isCounted), sorted.Set(groups)
 }
 
 func topicSummaryText(f *flow.Flow, t snapshot.TopicLocation) string {
@@ -212,12 +217,10 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	if len(groups) > 0 {
 		fd.Cause += fmt.Sprintf(". Groups behind the current topic's first offset sync (%d): %s",
 			len(groups), flow.JoinTruncated(groups, 5))
-	} else if partitions == 0 && !isNewerThanSyncsTopic(f, a.topic) {
-		fd.Severity = finding.Info
-		fd.Consequence = "The current offset-syncs topic covers all records that are still on the source. The second " +
-			"topic is a leftover."
-		if !a.isProvedUnused() {
-			fd.Consequence = "The current offset-syncs topic covers all records that are still on the source."
+	} else if !isNewerThanSyncsTopic(f, a.topic) {
+		fd.Severity, fd.Consequence = finding.Info, "No group needs an offset sync that the current topic lacks."
+		if a.isProvedUnused() {
+			fd.Consequence += " The second topic is a leftover."
 		}
 	}
 	return fd
@@ -234,8 +237,8 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 		return repair.KafkaFix("Give mm2doctor the effective configuration (and --mm2-version), or revert "+
 			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
 	}
-	text := "Before a failover, let the groups on " + f.Source + " consume past the first offset sync in " +
-		f.SyncsTopic
+	text := "Before a failover, let the groups on " + f.Source + " catch up with the first offset sync in " + f.SyncsTopic +
+		", or set their offsets with mm2doctor translate"
 	if a.isProvedUnused() {
 		text += ". Then delete the second topic."
 	} else {

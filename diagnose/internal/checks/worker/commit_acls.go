@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -75,8 +75,7 @@ func (d *aclDenial) addIfLockedOut(row flow.GroupPartition, needed []access.Oper
 }
 
 func isOverdue(row flow.GroupPartition) bool {
-	checkpoint, _, _, isBehind := row.CompareTargetWithCheckpoint()
-	return isBehind && offsetbounds.IsCommitOverdue(row, checkpoint)
+	return links.Commit(row).IsOverdue()
 }
 
 var committingPrincipalCache flow.Cache[string]

@@ -35,7 +35,7 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 		return stoppedSourceConnector{flow: activity.DownConnector(f, flow.SourceConnectorClass), why: why}
 	}
 	switch liveness, why := activity.StatusOf(f).Process, activity.StatusOf(f).Evidence; {
-	case liveness != activity.LivenessDown:
+	case liveness < activity.LivenessLeft:
 		return nil
 	case residence.MayHaveLostSource(f):
 		return stoppedWithSource{flow: f, why: why}
@@ -79,7 +79,7 @@ func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknown
 	switch liveness := activity.StatusOf(f).Process; liveness {
 	case activity.LivenessSuspect:
 		return activity.MM2DownReason(f)
-	case activity.LivenessDown:
+	case activity.LivenessLeft, activity.LivenessDown:
 		return nil
 	}
 	expectsHeartbeats := !f.RunsOnConnect() && !isDisabled(f, flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled)
