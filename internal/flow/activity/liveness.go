@@ -32,6 +32,9 @@ const (
 const orphanedAfterMs = 6 * 60_000
 
 func detectLiveness(f *flow.Flow) (p Liveness, why string) {
+	if f.FoundWorker.HasLeft {
+		return departedWorkerLiveness(f)
+	}
 	if p, why = unassignedLiveness(f); p != LivenessUnknown {
 		return p, why
 	}

@@ -20,13 +20,25 @@ func abandonedGroupLiveness(f *flow.Flow) (Liveness, string) {
 	if group := workerGroupOf(f); group != nil && group.State.OrZero() == kafka.StateEmpty {
 		return LivenessSuspect, fmt.Sprintf("the group %q of MirrorMaker 2's workers has no members", group.ID)
 	}
-	if f.FoundWorker.HasLeft {
-		return LivenessSuspect, "the Connect workers that ran MirrorMaker 2's connectors have left their group"
-	}
 	if !HaveWorkersLeft(f) {
 		return LivenessUnknown, ""
 	}
 	return LivenessSuspect, fmt.Sprintf("the group %q of the Connect workers has no members", f.Dst.ConnectGroups()[0].ID)
+}
+
+// departedWorkerLiveness is for a flow whose found workers have left. Whatever they have stored, nothing runs it now.
+func departedWorkerLiveness(f *flow.Flow) (Liveness, string) {
+	var workers []string
+	for _, t := range f.Tasks.OrZero() {
+		workers = append(workers, t.Worker)
+	}
+	workers = slices.Compact(slices.Sorted(slices.Values(workers)))
+	why := fmt.Sprintf("no group of Connect workers on %s has %s any more, where MirrorMaker 2's connectors last ran",
+		f.FoundWorker.Cluster, flow.JoinTruncated(workers, 3))
+	if last, hasWritten := LastActivity(f); hasWritten && f.Model.SnapshotStartMs-last.At >= downAfterMs {
+		return LivenessDown, why
+	}
+	return LivenessSuspect, why
 }
 
 // workerGroupOf returns the group that the processes of a dedicated MirrorMaker 2 join on the target, or nil. A process that
