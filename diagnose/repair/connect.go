@@ -32,7 +32,7 @@ func CurlCommand(f *flow.Flow, options, connector, path string) string {
 func CurlWorkerCommand(f *flow.Flow, options, path string) string {
 	address := finding.ShellQuote(f.ConnectURL + path)
 	if f.ConnectURL == "" {
-		address = `"${CONNECT_URL:?}"` + address
+		address = connectURLVariable(f) + address
 	}
 	return strings.TrimSpace("curl -fsS -m 120 "+curlAccessOptions(f)+options) + " " + address
 }

@@ -3,7 +3,20 @@ package repair
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
+
+// plainURL has nothing that a shell would interpret inside double quotes.
+var plainURL = lazy.MustCompile(`^https?://[\w.:\[\]-]+$`)
+
+// connectURLVariable stands for a REST URL that the user has not given. The one that the worker advertises is only a hint,
+// so that no script contacts an address which nobody has looked at.
+func connectURLVariable(f *flow.Flow) string {
+	if plainURL.MatchString(f.FoundWorker.URL) {
+		return `"${CONNECT_URL:?likely ` + f.FoundWorker.URL + `}"`
+	}
+	return `"${CONNECT_URL:?}"`
+}
 
 // ConnectURLFlag returns the flag that lets mm2doctor ask the Connect worker, and a sentence that leads up to the command.
 // Any client can advertise an address, so it is left to the user whether to contact it.
