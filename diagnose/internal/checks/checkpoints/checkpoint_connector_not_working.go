@@ -1,6 +1,7 @@
 package checkpoints
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -155,9 +156,9 @@ func (p missingConnector) Finding() *finding.Finding {
 func (p missingConnector) cause() string {
 	f := p.flow
 	switch {
-	case f.Mode == mm2.ModeStrimzi:
+	case f.Mode == mm2.ModeStrimzi, f.FoundWorker.Exists():
 		return fmt.Sprintf("%s on %s has a source connector for %s but no checkpoint connector",
-			f.WorkerName(mm2.ConfigStorageTopic), f.Target, f.Name())
+			f.WorkerName(mm2.ConfigStorageTopic), cmp.Or(f.FoundWorker.Cluster, f.Target), f.Name())
 	case repair.DeploymentMode(f) == mm2.ModeDedicated:
 		return fmt.Sprintf("%s on %s has a source connector but no checkpoint connector",
 			f.WorkerName(mm2.ConfigStorageTopic), f.Target)
