@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -53,8 +54,8 @@ func (recs configRecords) addUnlessForeign(r *kafka.Record) error {
 		delete(recs, key)
 		return nil
 	}
-	if err := recs.add(r); err != nil {
-		return err
+	if recs.add(r) != nil {
+		return nil // Connect skips it too
 	}
 	if hasSettings && mirrorClassOf(recs[key].value.Properties) == "" {
 		delete(recs, key)
@@ -106,6 +107,15 @@ func (recs configRecords) mirrorConnectors() (connectors []MirrorConnector) {
 		})
 	}
 	return connectors
+}
+
+// maxSessionKeyAge is twice the default of inter.worker.key.ttl.ms, after which the leader stores a new key (KIP-507).
+const maxSessionKeyAge = 2 * time.Hour
+
+// seemAbandoned reports whether the topic has had session keys, and no leader has renewed them.
+func (recs configRecords) seemAbandoned(now time.Time) bool {
+	key, exists := recs["session-key"]
+	return exists && now.Sub(time.UnixMilli(key.time)) > maxSessionKeyAge
 }
 
 // targetState returns the state that the operator has asked of a connector.

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -27,6 +28,7 @@ type ClusterPair struct {
 	SourceServers, TargetServers []string // as the user gave them
 	// FindsConnectWorker also looks for the flow's connectors in the topics of the Kafka Connect clusters on both sides.
 	FindsConnectWorker bool
+	Now                time.Time
 }
 
 type DiscoveryResult struct {
@@ -98,9 +100,12 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 	}
 	beats := heartbeatAliases(ctx, p, dst)
 	var nameless []string // source aliases of flows whose target alias is unknown
-	search := newWorkerSearch(ctx, p, src, dst)
 	candidates := candidateSourceAliases(src, dst, p.SourceAlias)
-	if len(candidates) == 0 { // without a checkpoint connector, no topic has the alias
+	// Without a checkpoint connector, no topic has the source's alias. Every command must find such a flow if the user names it,
+	// as the commands in the fixes of a diagnosis do.
+	p.FindsConnectWorker = p.FindsConnectWorker || len(candidates) == 0 && p.SourceAlias != "" && p.TargetAlias != ""
+	search := newWorkerSearch(ctx, p, src, dst)
+	if len(candidates) == 0 {
 		candidates = search.sourceAliases()
 	}
 	for _, a := range candidates {

@@ -37,7 +37,7 @@ func (c *collector) readFoundWorker(ctx context.Context, f *snapshot.Flow) {
 	own := ends.selectAmong(connectorsOfFlow(f.Source, f.Target, all))
 	if statusReason == nil {
 		// The groups are read last. Otherwise a worker that has just joined would seem to be gone.
-		members := readConnectMembersFor(ctx, cl.Client, own)
+		members := readConnectMembersFor(ctx, cl.Client, own, configs.seemAbandoned(c.Now()))
 		worker := members.workerOf(own)
 		f.FoundWorker.Group, f.FoundWorker.URL, f.FoundWorker.HasLeft = worker.group, worker.url, members.haveLeft(own)
 		for _, m := range own {

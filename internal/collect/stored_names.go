@@ -16,6 +16,11 @@ func storedConnectorName(f *snapshot.Flow, class string) string {
 	return class
 }
 
+// IsNamedByStrimzi reports whether a flow's connectors have the names that Strimzi's operator gives them.
+func IsNamedByStrimzi(f *snapshot.Flow) bool {
+	return f.SourceConnector == f.Name()+".MirrorSourceConnector" || f.CheckpointConnector == f.Name()+".MirrorCheckpointConnector"
+}
+
 // workerCluster returns the cluster that holds the worker's topics: the target, unless they were found on the source or a
 // Strimzi resource names another.
 func (c *collector) workerCluster(f *snapshot.Flow) *cluster {

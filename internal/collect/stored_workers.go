@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -30,6 +31,7 @@ type unreadTopic struct {
 
 // storedWorkers is the result of a search. Its methods may run concurrently.
 type storedWorkers struct {
+	now    time.Time
 	mu     sync.Mutex
 	found  []storedWorker
 	unread []unreadTopic
@@ -66,7 +68,11 @@ func (w *storedWorkers) readFamily(ctx context.Context, cache InternalTopics, wo
 		return err == nil
 	}
 	configs := configRecords{}
-	if !read(configStorage, worker.configs, configs.addUnlessForeign) || len(configs.mirrorConnectors()) == 0 {
+	if !read(configStorage, worker.configs, configs.addUnlessForeign) {
+		return
+	}
+	connectors := configs.mirrorConnectors()
+	if len(connectors) == 0 {
 		return
 	}
 	if offsets := offsetsStorage.inFamily(worker.configs.Name, family); len(offsets) == 1 && offsetsStorage.probe(ctx, offsets[0]) == nil {
@@ -77,11 +83,11 @@ func (w *storedWorkers) readFamily(ctx context.Context, cache InternalTopics, wo
 		if !read(statusStorage, worker.statuses, states.add) {
 			continue
 		}
-		worker.connectors = withStates(configs.mirrorConnectors(), states)
+		worker.connectors = withStates(slices.Clone(connectors), states)
 		if slices.ContainsFunc(statesOf(worker.connectors), isOfDedicatedMode) {
 			continue
 		}
-		worker.members = readConnectMembersFor(ctx, worker.configs.Client, worker.connectors)
+		worker.members = readConnectMembersFor(ctx, worker.configs.Client, worker.connectors, configs.seemAbandoned(w.now))
 		w.mu.Lock()
 		w.found = append(w.found, worker)
 		w.mu.Unlock()
@@ -110,6 +116,7 @@ func (w *storedWorkers) unreadReason(f snapshot.Flow) *snapshot.UnknownReason {
 	return reason
 }
 
+// describedTopics returns the topics whose names may be a worker's.
 func describedTopics(client *wire.Client, metadata wire.Metadata) (topics []topiccache.Topic) {
 	for _, t := range metadata.Topics {
 		if t.Err != nil || !mayBeStorage(t.Name) {

@@ -47,11 +47,14 @@ func readConnectMembers(ctx context.Context, client *wire.Client) connectMembers
 	return members
 }
 
-// readConnectMembersFor also finds out whether groups are hidden, if that decides about the worker of one of the connectors.
-func readConnectMembersFor(ctx context.Context, client *wire.Client, connectors []MirrorConnector) connectMembers {
+// readConnectMembersFor returns the members as far as they say something about the connectors of a config topic.
+func readConnectMembersFor(ctx context.Context, client *wire.Client, connectors []MirrorConnector, isTopicAbandoned bool) connectMembers {
 	members := readConnectMembers(ctx, client)
+	if isTopicAbandoned && members.workerOf(connectors) != (connectMember{}) {
+		return connectMembers{} // a worker at the same address may use other topics now
+	}
 	isMissing := func(t snapshot.TaskStatus) bool { return members.has(t.Worker) == tristate.No }
-	if slices.ContainsFunc(statesOf(connectors), isMissing) {
+	if slices.ContainsFunc(statesOf(connectors), isMissing) { // without Describe on the cluster, groups are omitted silently
 		operations, areKnown, _ := client.AuthorizedClusterOperations(ctx)
 		members.isComplete = areKnown && operations.Has(wire.ACLOperationDescribe)
 	}

@@ -27,7 +27,7 @@ type workerSearch struct {
 func newWorkerSearch(ctx context.Context, p ClusterPair, src, dst topicIndex) workerSearch {
 	s := workerSearch{pair: p, src: src, dst: dst, ends: flowEnds{src.addresses(p.SourceServers), dst.addresses(p.TargetServers)}}
 	s.workers = sync.OnceValue(func() *storedWorkers {
-		workers := &storedWorkers{}
+		workers := &storedWorkers{now: p.Now}
 		if !p.FindsConnectWorker {
 			return workers
 		}
@@ -83,7 +83,11 @@ func (s workerSearch) complete(ctx context.Context, f snapshot.Flow) snapshot.Fl
 		return f
 	}
 	var chosen []snapshot.Flow
-	for _, w := range s.workersOf(f) {
+	candidates := s.workersOf(f)
+	for _, w := range candidates {
+		if slices.ContainsFunc(candidates, w.isSupersededBy) {
+			continue
+		}
 		found := s.flowOn(w)
 		if w.runsConnectors() || !isDedicated && s.hasMadeLastWrite(ctx, w, found) {
 			chosen = append(chosen, found)
@@ -101,7 +105,7 @@ func (s workerSearch) complete(ctx context.Context, f snapshot.Flow) snapshot.Fl
 // mayRunDedicated reports whether a flow with the topics of dedicated mode need not be looked for on Connect. Those topics stay
 // after a move there.
 func (s workerSearch) mayRunDedicated(ctx context.Context, f snapshot.Flow) bool {
-	if len(configStorage.among(describedTopics(s.pair.Target, s.dst.metadata))) == 0 {
+	if len(configStorage.among(describedTopics(s.pair.Target, s.dst.metadata))) == 0 { // spares a request
 		return true
 	}
 	id := f.WorkerName(mm2.WorkerGroupID)
@@ -137,14 +141,28 @@ func (w candidateWorker) runsConnectors() bool {
 	})
 }
 
+// isSupersededBy reports whether another Connect cluster has taken over: it runs connectors of all the same classes, and
+// this one does not, or only seems to because the same worker has gone on with other topics.
+func (w candidateWorker) isSupersededBy(other candidateWorker) bool {
+	isLackingThere := func(m MirrorConnector) bool { return !other.hasClass(m.Class) }
+	if !other.runsConnectors() || slices.ContainsFunc(w.own, isLackingThere) {
+		return false
+	}
+	isOfSameGroup := w.isOnSource == other.isOnSource && w.members.workerOf(w.own).group == other.members.workerOf(other.own).group
+	return !w.runsConnectors() || isOfSameGroup && newestTime(statesOf(w.own)) < newestTime(statesOf(other.own))
+}
+
+func (w candidateWorker) hasClass(class string) bool {
+	return slices.ContainsFunc(w.own, func(m MirrorConnector) bool { return m.Class == class })
+}
+
 // hasClearAliases is false if the connectors that link the two clusters do not make one flow, or if a config provider names it.
 // One of them would then seem to be missing.
 func (w candidateWorker) hasClearAliases() bool {
 	first := w.own[0]
 	isOfOtherFlow := func(m MirrorConnector) bool { return m.FlowName() != first.FlowName() }
 	isMisnamed := func(m MirrorConnector) bool {
-		isLacking := !slices.ContainsFunc(w.own, func(own MirrorConnector) bool { return own.Class == m.Class })
-		return isLacking && m.Class != "MirrorHeartbeatConnector" && m.sourceServers() == first.sourceServers()
+		return !w.hasClass(m.Class) && m.Class != "MirrorHeartbeatConnector" && m.sourceServers() == first.sourceServers()
 	}
 	return !hasPlaceholder(first.FlowName()) && !slices.ContainsFunc(w.own, isOfOtherFlow) && !slices.ContainsFunc(w.connectors, isMisnamed)
 }
@@ -164,7 +182,8 @@ func (s workerSearch) flowOn(w candidateWorker) snapshot.Flow {
 	if !w.hasClearAliases() {
 		return f
 	}
-	f.Mode = mm2.ModeConnect
+	defined := FlowFromConnectors(f.Source, f.Target, w.own, mm2.Version{})
+	f.Mode, f.SourceConnector, f.CheckpointConnector = mm2.ModeConnect, defined.SourceConnector, defined.CheckpointConnector
 	f.FoundWorker = snapshot.FoundWorker{Cluster: f.Target, ConfigTopic: w.configs.Name, StatusTopic: w.statuses.Name, OffsetsTopic: w.offsets.Name}
 	if w.isOnSource {
 		f.FoundWorker.Cluster = f.Source

@@ -49,7 +49,7 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	pair := collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta, InternalTopics: s.Request.InternalTopics}
-	pair.SourceServers, pair.TargetServers = src.Bootstrap, dst.Bootstrap
+	pair.SourceServers, pair.TargetServers, pair.Now = src.Bootstrap, dst.Bootstrap, o.Now()
 	pair.FindsConnectWorker = o.ReadsConnectTopics && len(o.ConnectURL) == 0
 	sourceErr := src.Client.Connect(reading)
 	if isUnreachable(sourceErr) && o.MayLackSource && dst.Client.Connect(reading) == nil {
@@ -65,6 +65,12 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 			}
 			src.Alias, dst.Alias = found.SourceAlias, found.TargetAlias
 			s.Request.Flows, s.Request.UnresolvedFlows, s.Request.UnknownReasons = found.Flows, found.Problems, found.UnknownReasons
+		}
+	}
+	for _, f := range s.Request.Flows {
+		if collect.IsNamedByStrimzi(&f) {
+			o.note("the connectors of " + f.Name() + " have Strimzi's names; for its fixes, specify the resource (kmm2/NAME) instead of " +
+				"the addresses, since the operator reverts a fix that is made through the REST API")
 		}
 	}
 	if src.Alias == dst.Alias {

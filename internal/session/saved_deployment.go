@@ -32,6 +32,9 @@ func (s *Session) endpointOf(alias string) saved.Endpoint {
 // definitionOf leaves out the state of a flow, which says nothing after a disaster. The settings that ran take the place
 // of the file's, since they too will no longer be known to run.
 func definitionOf(f snapshot.Flow) snapshot.Flow {
+	if f.FoundWorker.Exists() { // the state file does not keep its topics, so it is as if they had not been found
+		f.Mode, f.SourceConnector, f.CheckpointConnector = mm2.ModeDiscovered, "", ""
+	}
 	if f.RunningConfig.Known() {
 		f.FileConfig = f.RunningConfig
 	}

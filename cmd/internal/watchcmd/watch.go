@@ -111,7 +111,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		return err
 	}
 	defer unlock()
-	o.KnownStateFile = o.State
+	o.KnownStateFile, o.ReadsConnectTopics = o.State, true
 	o.Quiet = true // progress lines would come between the lines of the log
 	cli.IgnoreClosedPipe()
 	log := &watch.Log{
