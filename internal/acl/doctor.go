@@ -49,6 +49,10 @@ func (b builder) addDiagnose() {
 	b.addRisky(b.workerCluster(), "the effective settings; without it mm2doctor relies on your file", "this topic contains MirrorMaker 2's "+
 		"passwords, unless they come from a config provider",
 		literalResources(kindTopic, b.names.ConnectConfigs), read)
+	if b.names.ConnectStatus == "" {
+		b.addNote("optional: Read on the Connect worker's status topic shows when tasks started, and on its config and offset topics " +
+			"lets diagnose work without --connect-url; pass the worker's properties file to include them")
+	}
 	b.add(b.Target, "when offsets were committed, and which have expired", literalResources(kindTopic, "__consumer_offsets"), read)
 }
 

@@ -32,7 +32,7 @@ type Flow struct {
 
 	// FileConfig holds each connector's settings from the user's configuration file. It is unknown if the user gave only addresses.
 	FileConfig Fact[ConnectorConfigs] `json:"configured,omitzero"`
-	// RunningConfig is the configuration that MirrorMaker 2 itself stored (mm2-configs in dedicated mode, REST in Connect mode).
+	// RunningConfig is the configuration that MirrorMaker 2 itself stored (the worker's config topic, or its REST API).
 	RunningConfig Fact[ConnectorConfigs] `json:"running,omitzero"`
 	// DifferingSettings lists the keys in which the two differ, including those whose values a snapshot does not store.
 	DifferingSettings []DifferingSetting `json:"differing,omitempty"`

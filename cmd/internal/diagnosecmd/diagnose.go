@@ -50,7 +50,7 @@ CONFIG is one of the following, plus any number of MirrorMaker 2 log files (plai
   - a captured snapshot
 
 --connect-url queries a Connect worker. --source-config and --target-config replace MirrorMaker 2's credentials. With only
---source and --target, flows, aliases and topics are discovered from the clusters.
+--source and --target, flows, aliases and topics are discovered from the clusters, and settings from the worker's topics.
 
 Without a connection, pass --offline and any mix of saved or pasted output from Kafka's command-line tools. Use
 source:FILE or target:FILE if the output does not show which cluster it came from. See mm2doctor explain pasted.`,
