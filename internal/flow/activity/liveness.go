@@ -35,6 +35,9 @@ const (
 const orphanedAfterMs = 6 * 60_000
 
 func detectLiveness(f *flow.Flow) (p Liveness, why string) {
+	if f.FoundWorker.HasLeft {
+		return departedWorkerLiveness(f)
+	}
 	p, why = livenessByWrites(f)
 	switch absence := describeAbsenceOfWorkers(f); {
 	case p == LivenessSuspect && hasJustShutDown(f): // as for a restart

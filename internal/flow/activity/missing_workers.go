@@ -14,16 +14,31 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// describeAbsenceOfWorkers returns "" unless the flow's own workers have left their group. That is empty from the end of its last
+// describeAbsenceOfWorkers returns "" unless the processes of a dedicated MirrorMaker 2 have left their group. That is empty from the end of its last
 // worker until the broker removes it, up to ten minutes later.
 func describeAbsenceOfWorkers(f *flow.Flow) string {
 	if group := workerGroupOf(f); group != nil && group.State.OrZero() == kafka.StateEmpty {
 		return fmt.Sprintf("the group %q of MirrorMaker 2's workers has no members", group.ID)
 	}
-	if f.FoundWorker.HasLeft {
-		return "the Connect workers that ran MirrorMaker 2's connectors have left their group"
-	}
 	return ""
+}
+
+// departedWorkerLiveness is for a flow whose found workers have left. Whatever they have stored, nothing runs it now.
+func departedWorkerLiveness(f *flow.Flow) (Liveness, string) {
+	var workers []string
+	for _, t := range f.Tasks.OrZero() {
+		workers = append(workers, t.Worker)
+	}
+	workers = slices.Compact(slices.Sorted(slices.Values(workers)))
+	why := fmt.Sprintf("no group of Connect workers on %s has %s any more, where MirrorMaker 2's connectors last ran",
+		f.FoundWorker.Cluster, flow.JoinTruncated(workers, 3))
+	switch last, hasWritten := LastActivity(f); {
+	case hasWritten && f.Model.SnapshotStartMs-last.At >= downAfterMs:
+		return LivenessDown, why
+	case hasJustShutDown(f):
+		return LivenessSuspect, why
+	}
+	return LivenessLeft, why
 }
 
 // workerGroupOf returns the group that the processes of a dedicated MirrorMaker 2 join on the target, or nil. A process that
