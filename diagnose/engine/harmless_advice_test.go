@@ -36,7 +36,8 @@ func TestTwoWaySyncAsksForTheHome(t *testing.T) {
 		{name: "at home on west", snapshot: "both-sync", code: "MM2D-310", home: "west", severity: finding.Warning, sets: []string{"east->west.groups.exclude"}},
 		{name: "at home on east", snapshot: "both-sync", code: "MM2D-310", home: "east", severity: finding.Warning, sets: []string{"west->east.groups.exclude"}},
 		{name: "excluded", snapshot: "excluded", code: "MM2D-203", severity: finding.Warning},
-		{name: "excluded at home", snapshot: "excluded", code: "MM2D-203", home: "east", severity: finding.Error, sets: []string{"east->west.groups.exclude"}},
+		{name: "excluded at home", snapshot: "excluded", code: "MM2D-203", home: "east", severity: finding.Error,
+			sets: []string{"east->west.groups.exclude", "west->east.groups.exclude"}}, // in one edit with the fix of MM2D-310
 	} {
 		s := flows.ReadSnapshot(t, "diagnose/engine/testdata/two-way-"+c.snapshot+".json")
 		s.Scope.Groups = []string{"billing"}

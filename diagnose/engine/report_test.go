@@ -49,8 +49,9 @@ func TestTargetAheadFixSetsExactOffset(t *testing.T) {
 				c.Newest = append(c.Newest, x)
 			})
 			flows.EditFact(&s.Flows[0].AssignedGroups, func(a *snapshot.AssignedGroups) { a.Groups = append(a.Groups, "x*") })
-		}, []string{"mm2doctor translate mm2.properties --target-config 'b client.properties' --flow a:b --group billing --allow-rewind --apply",
-			`mm2doctor translate mm2.properties --target-config 'b client.properties' --flow a:b --group '/x\*/' --allow-rewind --apply`}},
+		}, slices.Repeat([]string{ // both findings have the one command
+			`mm2doctor translate mm2.properties --target-config 'b client.properties' --flow a:b --group billing --group '/x\*/' --allow-rewind --apply`,
+		}, 2)},
 		{"rewound on the source", func(s *snapshot.Snapshot) {
 			flows.EditFact(&s.Flows[0].CheckpointSummary, func(c *snapshot.CheckpointSummary) { c.Newest[0].Upstream, c.Newest[0].Downstream = 206, 205 })
 		}, nil},

@@ -61,7 +61,7 @@ func TestFixOfRecreatedTargetSaysWhomItLeavesOut(t *testing.T) {
 	if text := flows.FindingOf(r, "MM2D-106").Fixes[0].Text; strings.Contains(text, "leaves out") || !strings.Contains(text, "lagging and idle groups") {
 		t.Errorf("for all groups: %s", text)
 	}
-	if command := r.Workaround.Command; !strings.Contains(command, "--group driver-cache --group lake-loader --group surge --allow-rewind") {
+	if command := r.Workaround.Command; command != "mm2doctor translate mm2.properties --allow-rewind" {
 		t.Errorf("to fail over now: %s", command)
 	}
 

@@ -3,6 +3,7 @@ package engine
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -10,55 +11,39 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// translateWorkaround returns a `translate` command that sets exact target offsets by comparing records, or nil if it would help no group.
+// translateWorkaround returns a `translate` command that sets exact target offsets by comparing records, or nil if it would help no
+// group. It covers every group of the run: one whose offset is right today would otherwise stay behind, should the flow have stopped.
 func translateWorkaround(rows []assessedPartition) *finding.FixStep {
-	var f *flow.Flow
-	var groups []string
-	others, lowers, mayUndoProgress := false, false, false
 	if !slices.ContainsFunc(rows, func(j assessedPartition) bool { return translateHelps(&j) }) {
 		return nil
 	}
-	needsRewind := groupsThatNeedRewind(rows)
+	f, needsRewind := rows[0].partition.Flow, groupsThatNeedRewind(rows)
+	var helped []string
+	lowers := false
 	for i := range rows {
-		j := &rows[i]
-		helps := translateHelps(j) || needsRewind[j.result.Group] && targetOffsetTooHigh(j)
-		lowers = lowers || targetOffsetTooHigh(j) && helps
-		mayUndoProgress = mayUndoProgress || helps && residence.MayBeRealProgress(j.partition)
-		switch {
-		case !helps:
-			others = others || j.result.Disposition != finding.DispositionIntended
-		case len(groups) == 0 || groups[len(groups)-1] != j.result.Group: // rows are sorted by group
-			f, groups = j.partition.Flow, append(groups, j.result.Group)
+		if j := &rows[i]; translateHelps(j) || needsRewind[j.result.Group] && targetOffsetTooHigh(j) {
+			helped, lowers = append(helped, j.result.Group), lowers || targetOffsetTooHigh(j)
 		}
 	}
-	maxFlags := maxGroupFlags
-	if lowers && others && !mayUndoProgress {
-		maxFlags = maxGroupFlagsOfRewind
-	}
-	who := flow.JoinTruncated(groups, 3)
-	var args []string
-	if others || len(groups) == 1 {
-		for _, g := range groups[:min(len(groups), maxFlags)] {
-			args = append(args, "--group", flow.QuotePattern(g))
-		}
-	}
-	if len(groups) > maxFlags {
-		args = nil // without --group, translate covers all groups; it leaves correct offsets unchanged
-	}
-	// Do not add --allow-rewind if the command would rewind groups that may have consumed on the target. Without that
-	// flag, translate explains the choice to the user.
-	if touchesOthers := others && args == nil; lowers && !touchesOthers && !mayUndoProgress {
-		args = append(args, "--allow-rewind", "")
-	}
+	helped = slices.Compact(helped) // rows are sorted by group
+	command := strings.TrimSpace(repair.TranslateCommand(f) + " " + repair.SelectionFlags(f.Model.Snap.Scope))
 	review := "Review the plan first:"
 	if lowers {
 		review = "Review the plan, which says whether to stop MirrorMaker 2 first:"
 	}
-	return &finding.FixStep{Text: fmt.Sprintf("Set the exact offsets of %s on %s. %s", who, f.Target, review),
-		Command: repair.TranslateCommand(f, args...)}
+	// Without --allow-rewind, translate explains the choice for a group that may have consumed on the target.
+	if lowers && !slices.ContainsFunc(rows, func(j assessedPartition) bool { return residence.MayBeRealProgress(j.partition) }) {
+		command += " --allow-rewind"
+	}
+	return &finding.FixStep{
+		Text:    fmt.Sprintf("Set the exact offsets of %s on %s. %s", flow.JoinTruncated(helped, 3), f.Target, review),
+		Command: command,
+		Effects: repair.OnGroups(gate.Set, f.Target, helped...),
+	}
 }
 
 // groupsThatNeedRewind returns the groups that are ahead of their checkpoints, and have no progress on the target to lose.
@@ -85,11 +70,6 @@ func targetOffsetTooHigh(j *assessedPartition) bool {
 	end, known := j.partition.TargetLogEndOffset()
 	return known && j.partition.TargetOffset().ValueOr(-1) > end
 }
-
-const (
-	maxGroupFlags         = 3
-	maxGroupFlagsOfRewind = 8 // a command for all groups would lack --allow-rewind
-)
 
 // codesWithoutWorkaround lists findings for which `translate` is not suggested: their fix sets the offsets, or offsets are not the problem.
 var codesWithoutWorkaround = []finding.Code{

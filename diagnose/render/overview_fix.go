@@ -51,6 +51,9 @@ func (p *printer) sayAlternatives(s *statements, remedy answer.Remedy, offersWor
 
 // offersWorkaround reports whether setting the offsets is another way out than the fixes.
 func (p *printer) offersWorkaround() bool {
+	if p.report.Workaround == nil {
+		return false
+	}
 	isAnotherWay := false
 	for _, remedy := range p.remedies {
 		for _, f := range remedy.Causes {
@@ -59,10 +62,17 @@ func (p *printer) offersWorkaround() bool {
 				return false
 			}
 			row := p.answer.RowOf(f) // the fix of a skip sets the offsets
-			isAnotherWay = isAnotherWay || remedy.Fix == nil || row != nil && row.Harm != answer.LosesRecords && !setsExactOffsets(remedy.Fix)
+			isHelped := remedy.Fix == nil || row != nil && row.Harm != answer.LosesRecords && !setsExactOffsets(remedy.Fix) && p.workaroundHelps(f)
+			isAnotherWay = isAnotherWay || isHelped
 		}
 	}
-	return p.report.Workaround != nil && isAnotherWay
+	return isAnotherWay
+}
+
+// workaroundHelps is false for a cause such as a consumer on the target, where the workaround exists only for other groups.
+func (p *printer) workaroundHelps(f *finding.Finding) bool {
+	groups := p.answer.GroupsOf(f)
+	return slices.ContainsFunc(p.report.Workaround.Effects, func(effect gate.Effect) bool { return slices.Contains(groups, effect.Object.Name) })
 }
 
 func (p *printer) sayFix(s *statements, x *finding.Fix) {
@@ -121,6 +131,11 @@ func isShownAsScript(x *finding.Fix) bool {
 // verification says how to see that all fixes have worked.
 func (p *printer) verification() statement {
 	fixes := p.shownFixes()
+	for _, remedy := range p.remedies {
+		if all := p.applicableFixes(remedy.Causes[0]); len(all) > 1 && IsConditionalRewind(all[1]) {
+			fixes = append(fixes, all[1])
+		}
+	}
 	switch {
 	case len(fixes) == 0:
 		return statement{label: term.LabelVerify, command: p.recordsCommand()}
@@ -130,7 +145,7 @@ func (p *printer) verification() statement {
 		return statement{}
 	}
 	text, last := "Run mm2doctor diagnose on new data", "the fix"
-	if len(fixes) > 1 {
+	if len(p.shownFixes()) > 1 {
 		last = "the last fix"
 	}
 	if wait := longestWait(fixes); wait != "" {
@@ -147,17 +162,25 @@ func (p *printer) alternative(f *finding.Finding, x *finding.Fix) statement {
 	or := statement{label: term.LabelOr, text: p.prose(x.Text)}
 	isFailover := FailoverAdviceIn(f) != "" && len(f.Fixes[0].Steps) == 0
 	hasCommand := slices.ContainsFunc(x.Steps, func(st finding.FixStep) bool { return st.PlainCommand() != "" })
-	isConditionalRewind := len(x.OnlyIf) > 0 && len(x.Steps) == 1 && setsExactOffsets(x)
 	switch {
 	case len(x.Steps) == 0:
 	case isFailover, f.Code == codes.MoveDisputed:
 		or.command = x.Steps[0].PlainCommand()
-	case answersProduction(x) && hasCommand, p.showsAllCommands, isConditionalRewind:
+	case answersProduction(x) && hasCommand, p.showsAllCommands, IsConditionalRewind(x):
 		or.steps = x
 	case slices.ContainsFunc(x.Steps, isDestructive):
 		or.text = "Add -v to see another fix, which deletes data." // its text alone may not say what
 	}
 	return or
+}
+
+// IsConditionalRewind reports whether a fix lowers offsets on the target, provided that their groups do not live there. It is the
+// step for one answer to the question where they live, so a screen has its commands although it is an alternative.
+func IsConditionalRewind(x *finding.Fix) bool {
+	isMoreThanRewind := func(step finding.FixStep) bool {
+		return step.Command != "" && !step.SetsExactOffsets || len(step.Change()) > 0
+	}
+	return len(x.OnlyIf) > 0 && setsExactOffsets(x) && !slices.ContainsFunc(x.Steps, isMoreThanRewind)
 }
 
 func answersProduction(x *finding.Fix) bool {
@@ -177,5 +200,18 @@ func (p *printer) sayWorkaround(s *statements) {
 	if slices.ContainsFunc(*s, func(x statement) bool { return x.label == term.LabelFix }) {
 		label = term.LabelOr
 	}
-	s.add(statement{label: label, command: workaround.Command + "   # to fail over now"})
+	s.add(statement{label: label, command: workaround.Command + "   # to fail over " + p.groupsOfWorkaround() + "now"})
+}
+
+// groupsOfWorkaround says what a command without --group covers: the groups that pass the flow's filters.
+func (p *printer) groupsOfWorkaround() string {
+	switch {
+	case p.report.Summary.HasNamedGroups:
+		return ""
+	case slices.ContainsFunc(p.answer.Causes, func(f *finding.Finding) bool { return f.Code == codes.GroupFilteredOut }):
+		return "all but the excluded groups "
+	case len(p.report.Groups) > 1:
+		return "all groups "
+	}
+	return ""
 }

@@ -48,7 +48,7 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) [
 		commands = append(commands, strings.Join(append(words, flags...), " "))
 	}
 	apply := "set the offsets; the command shows its plan, and asks"
-	running := slices.DeleteFunc(distinct(rows, groupOfRow), func(group string) bool { return !f.Src.GroupHasMembers(group) })
+	running := slices.DeleteFunc(distinct(rows, groupOfRow), func(group string) bool { return !mayCommitOnSource(f, group) })
 	if len(running) > 0 { // a plan is refused if a group commits on the source before the write
 		apply = fmt.Sprintf("apply the plan while the consumers of %s are stopped on %s, then start them again",
 			flow.JoinTruncated(running, 3), f.Source)
@@ -68,6 +68,12 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) [
 		SetsExactOffsets: true,
 		Effects:          effects,
 	}}
+}
+
+// mayCommitOnSource is also true of a job that uses assign(). It never has members, so one snapshot does not show whether it runs.
+func mayCommitOnSource(f *flow.Flow, group string) bool {
+	usesAssign := flow.LookupGroup(f.Src, group).OrZero().State.Known() && !f.Src.GroupHasRun(group) && !f.Model.IsFromPaste()
+	return f.Src.GroupHasMembers(group) || usesAssign
 }
 
 // areAllTopicsOf reports whether the groups have no offset in any other topic, on either cluster, so that --topic would change nothing.

@@ -126,7 +126,7 @@ func isPreparation(step Step) bool {
 	if isManual {
 		return !manual.Destructive && !manual.SetsExactOffsets && manual.GoOnIf == "" && !slices.ContainsFunc(manual.Effects, isMoreThanSetting)
 	}
-	return isStep[TopicConfigStep](step)
+	return isStep[TopicConfigStep](step) || isStep[BrokerDefaultStep](step)
 }
 
 func (e edit) connectors() []string {

@@ -23,9 +23,10 @@ import (
 type follower struct {
 	site     *flows.Site
 	scenario *flows.Scenario
-	dir      string // stands for the working directory
-	settings string // the path of the settings file, once there is one
-	homes    []string
+	dir      string   // stands for the working directory
+	settings string   // the path of the settings file, once there is one
+	homes    []string // the groups that it has declared
+	service  string   // the command of follow, once it runs
 	journals []string // of the commands that have set offsets
 }
 
@@ -33,18 +34,27 @@ type follower struct {
 var errNotModelled = errors.New("the estate cannot follow the step")
 
 var (
-	questionOfHome  = regexp.MustCompile("`homes: \\{([^:]+): ")
+	questionOfHome  = regexp.MustCompile(`homes: \{([^}[]+)\}`)
 	offsetsToDelete = regexp.MustCompile(`--delete-offsets .*?--topic '?([^:' ]+)`)
 )
 
 // declareHome reports whether the text asks where a group lives.
 func (f *follower) declareHome(text string) (bool, error) {
 	asked := questionOfHome.FindStringSubmatch(text)
-	if asked == nil || slices.Contains(f.homes, asked[1]+": a") {
+	if asked == nil {
 		return false, nil
 	}
-	f.homes, f.settings = append(f.homes, asked[1]+": a"), filepath.Join(f.dir, ".mm2doctor.yaml")
-	return true, os.WriteFile(f.settings, []byte("homes: {"+strings.Join(f.homes, ", ")+"}\n"), 0o600)
+	known := len(f.homes)
+	for entry := range strings.SplitSeq(asked[1], ", ") {
+		if group, _, _ := strings.Cut(entry, ": "); !slices.Contains(f.homes, strings.Trim(group, `"`)) {
+			f.homes = append(f.homes, strings.Trim(group, `"`))
+		}
+	}
+	if len(f.homes) == known {
+		return false, nil
+	}
+	f.settings = filepath.Join(f.dir, ".mm2doctor.yaml")
+	return true, os.WriteFile(f.settings, []byte(`homes: {"`+strings.Join(f.homes, `": a, "`)+`": a}`), 0o600)
 }
 
 // arguments returns those of a printed command of mm2doctor, as if it ran in the working directory.
@@ -100,10 +110,10 @@ func (f *follower) setOffsets(command string, effects []gate.Effect) error {
 	if err != nil {
 		return err
 	}
-	if args[0] == "follow" {
-		args = append(args, "--once")
-	}
 	journal := filepath.Join(f.dir, fmt.Sprintf("journal-%d.json", len(f.journals)))
+	if args[0] == "follow" {
+		args, f.service, journal = append(args, "--once"), command, filepath.Join(f.dir, "follow")
+	}
 	onConsumers := func(action gate.Action) {
 		f.site.With(func(e *flows.Estate) {
 			for _, effect := range effects {
@@ -121,7 +131,7 @@ func (f *follower) setOffsets(command string, effects []gate.Effect) error {
 	if code := cmd.Main(append(args, "--yes", "--journal", journal), streams); code != 0 && code != exit.Partial {
 		return &refusal{args[0], code, out.String()}
 	}
-	if _, err := os.Stat(journal); err == nil { // a command that changes nothing writes none
+	if info, err := os.Stat(journal); err == nil && !info.IsDir() { // a command that changes nothing writes none, and follow a directory
 		f.journals = append(f.journals, journal)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
+	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -112,6 +113,9 @@ func (h *healer) followScreen(s screen) ([]string, error) {
 		return nil, err
 	}
 	command := diagnoseCommand.FindString(s.beside(term.LabelVerify))
+	if s.report == nil { // a worker that is starting refuses the connection, and one would try again
+		h.site.With(func(e *flows.Estate) { didAct = didAct || e.IsStarting() })
+	}
 	switch {
 	case s.report == nil && didAct, command == "" && didAct:
 		args, _ := h.site.Arguments(h.scenario.OwnInput())
@@ -129,6 +133,11 @@ func (h *healer) followScreen(s screen) ([]string, error) {
 		wait, command = max(wait, limit), strings.Replace(command, flag[0], "", 1)
 	}
 	h.site.With(func(e *flows.Estate) { e.RunUntil(e.Elapsed() + max(wait, readingTime)) })
+	if h.service != "" { // its last round takes the place of all those during the wait
+		if err := h.setOffsets(h.service, nil); err != nil {
+			return nil, err
+		}
+	}
 	args, err := h.arguments(command)
 	if err != nil {
 		return nil, err
@@ -158,11 +167,14 @@ func (h *healer) followFixes(s screen) (wait time.Duration, didAct bool, _ error
 		}
 	}
 	for _, remedy := range remedies {
-		wait = max(wait, time.Duration(remedy.Fix.WaitSeconds)*time.Second)
 		hasAnswered, err := h.declareHome(remedy.Fix.Text)
 		if didAct = didAct || hasAnswered; err != nil {
 			return 0, false, err
 		}
+		if all := answer.ApplicableFixes(s.report, remedy.Causes[0]); hasAnswered && len(all) > 1 && render.IsConditionalRewind(all[1]) {
+			remedy.Fix = all[1] // the step for its answer
+		}
+		wait = max(wait, time.Duration(remedy.Fix.WaitSeconds)*time.Second)
 		changed, err := h.followFix(remedy)
 		if hasChanged = hasChanged || changed; err != nil {
 			return 0, false, err

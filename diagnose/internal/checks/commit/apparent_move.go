@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -56,14 +57,18 @@ func (p apparentMoves) Finding() *finding.Finding {
 	return fd
 }
 
-// Fixes changes nothing on the clusters: each answer has its own next step.
+// Fixes gives each answer its step. A move needs none on the clusters.
 func (p apparentMoves) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	parts := finding.FixTextParts{
-		Alternative: fmt.Sprintf("If it is a test, write %q there instead of %q, and diagnose again for the fix.", f.Source, f.Target),
+	question := repair.Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf("Is this a move? Then put %s in .mm2doctor.yaml.", p.homesLine())}
+	otherHome := fmt.Sprintf("write %q there instead of %q", f.Source, f.Target)
+	if end, canEnd := endTestFix(f, p.groups); canEnd && len(p.groups) <= maxNamedHomes {
+		end.If, end.Text = gate.NotLivingOn(f.Target, p.groups[0]), "Then "+otherHome+", and take back what the test has consumed."
+		return []repair.Fix{question, end}
 	}
-	text := fmt.Sprintf("Is this a move? Then put %s in .mm2doctor.yaml. %s", p.homesLine(), parts.Alternative)
-	return []repair.Fix{{Mode: mm2.ModeKafka, Text: text, Parts: parts}}
+	question.Parts.Alternative = "If it is a test, " + otherHome + ", and diagnose again for the fix."
+	question.Text += " " + question.Parts.Alternative
+	return []repair.Fix{question}
 }
 
 // maxNamedHomes is the number of groups above which a pattern for all of them is easier to read than their names.

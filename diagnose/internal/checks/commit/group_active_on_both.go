@@ -199,7 +199,7 @@ func (p consumptionOnBoth) Fixes(check.MergedFinding) []repair.Fix {
 
 func stopOneSideFixes(row flow.GroupPartition) []repair.Fix {
 	f, group := row.Flow, row.Group
-	consumers := "any client that commits as " + group
+	consumers := anyClientOf(group)
 	if row.ActiveOnTarget() {
 		consumers = memberList(row.TargetGroup().OrZero().Members.OrZero())
 	}
@@ -207,5 +207,12 @@ func stopOneSideFixes(row flow.GroupPartition) []repair.Fix {
 	ifMoved := fmt.Sprintf("If it has moved to %s, stop its consumers on %s and add it to groups.exclude of %s", f.Target, f.Source, f.Name())
 	exclude := repair.ExcludeGroupsFix(f, []string{group}, ifMoved)
 	exclude.Effects = repair.OnGroups(gate.Stop, f.Source, group)
-	return stopOrExcludeFixes(row, stopConsumersFix(f, group, consumers, ifBoth), exclude)
+	stop := stopConsumersFix(f, group, consumers, ifBoth)
+	if rows := f.PartitionsOfGroup(group); slices.ContainsFunc(rows, hasReadAhead) && !residence.MayBeLeft(f) && !repair.MayRevertRewind(rows) {
+		stop = stopAndRewindFix(f, rows, consumers, ifBoth)
+	}
+	return stopOrExcludeFixes(row, stop, exclude)
 }
+
+// anyClientOf stands for the consumers of a group without members.
+func anyClientOf(group string) string { return "any client that commits as " + group }

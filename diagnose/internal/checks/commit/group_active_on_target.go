@@ -3,6 +3,7 @@ package commit
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -163,7 +164,7 @@ func stopAndRewindFix(f *flow.Flow, rows []flow.GroupPartition, consumers, closi
 	return repair.Fix{
 		Mode:   mm2.ModeKafka,
 		WaitMs: repair.NextCommitWaitMs(f),
-		Text:   fmt.Sprintf("Stop its consumers on %s, and rewind it: MirrorMaker 2 never lowers an offset. %s", f.Target, closing),
+		Text:   strings.TrimSpace("Stop its consumers on " + f.Target + ", and rewind it: MirrorMaker 2 never lowers an offset. " + closing),
 		Steps:  append([]repair.Step{stopConsumersStep(f, rows[0].Group, ": "+consumers)}, repair.RewindAfterStopSteps(f, rows)...),
 	}
 }

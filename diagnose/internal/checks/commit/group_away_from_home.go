@@ -1,6 +1,8 @@
 package commit
 
 import (
+	"fmt"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -8,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 var awayFromHome = check.Check{
@@ -50,7 +53,30 @@ func (p groupAway) Finding() *finding.Finding {
 }
 
 func (p groupAway) Fixes(check.MergedFinding) []repair.Fix {
-	fix := repair.SettleHomeFix(p.flow, p.group)
+	f := p.flow
+	isDeclaredOnSource := p.residence.Assigned.Home == residence.OnSource && p.residence.Assigned.By == residence.Declaration
+	if end, canEnd := endTestFix(f, []string{p.group}); canEnd && isDeclaredOnSource {
+		end.Parts.Alternative = fmt.Sprintf("If it lives on %s now, leave it as it is, and correct homes: in .mm2doctor.yaml.", f.Target)
+		end.Text = fmt.Sprintf("When the drill or test is over, stop its consumers on %s, and rewind it there: MirrorMaker 2 never lowers "+
+			"an offset. %s", f.Target, end.Parts.Alternative)
+		return []repair.Fix{end}
+	}
+	fix := repair.SettleHomeFix(f, p.group)
 	fix.Text += " If this is a drill, diagnose again when it has ended."
 	return []repair.Fix{fix}
+}
+
+// endTestFix stops the consumers that groups have on the target, and rewinds the groups there. The caller adds the text. It reports
+// false if there is no offset to set, if the rewind would not last, or if production may have left the source.
+func endTestFix(f *flow.Flow, groups []string) (repair.Fix, bool) {
+	fix := repair.Fix{Mode: mm2.ModeKafka}
+	var rows []flow.GroupPartition
+	for _, group := range groups {
+		if rows = append(rows, f.PartitionsOfGroup(group)...); f.Dst.GroupHasMembers(group) {
+			fix.Steps = append(fix.Steps, stopConsumersStep(f, group, ": "+memberList(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())))
+		}
+	}
+	rewind := repair.RewindAfterStopSteps(f, rows)
+	fix.Steps = append(fix.Steps, rewind...)
+	return fix, len(rewind) > 0 && !repair.MayRevertRewind(rows) && !residence.MayBeLeft(f) && !residence.IsTwoWay(f)
 }

@@ -265,7 +265,10 @@ func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 			aboveCheckpoint = append(aboveCheckpoint, p.row)
 		}
 	}
-	if len(aboveCheckpoint) > 0 {
+	switch groups := groupsOf(aboveCheckpoint); {
+	case len(groups) == 1 && slices.ContainsFunc(aboveCheckpoint, hasFreshCommitWithoutMembers):
+		fixes = append(fixes, stopAndRewindFix(m.Flow, m.Flow.PartitionsOfGroup(groups[0]), anyClientOf(groups[0]), ""))
+	case len(groups) > 0:
 		fixes = append(fixes, repair.RewindFix(m.Flow, aboveCheckpoint))
 	}
 	// The rewind comes first: chosen wrongly, it causes duplicates, whereas this one skips records.
