@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -98,8 +99,8 @@ func WasEndedBy(f *flow.Flow, x snapshot.LogError) bool {
 	}
 	const shutdownMs = 2 * 60_000 // each herder may take a minute to stop
 	line := snapshot.LogMessage{LastSeen: x.LastSeen, LogEndTime: x.LogEndTime}
-	isFromREST := func(t snapshot.TaskStatus) bool { return t.Time == 0 && t.State == snapshot.Running }
-	if logEndTime(f, line)-x.LastSeen > shutdownMs || slices.ContainsFunc(f.Tasks.OrZero(), isFromREST) {
+	runsNow := func(t snapshot.TaskStatus) bool { return t.IsCurrent() && t.State == snapshot.Running }
+	if logEndTime(f, line)-x.LastSeen > shutdownMs || slices.ContainsFunc(f.Tasks.OrZero(), runsNow) {
 		return false
 	}
 	last, _ := activity.LastActivity(f)
@@ -155,7 +156,7 @@ func isGroupSynced(f *flow.Flow, group string) bool {
 	rows := f.PartitionsOfGroup(group)
 	return len(rows) > 0 && !slices.ContainsFunc(rows, func(row flow.GroupPartition) bool {
 		_, _, committed, behind := row.CompareTargetWithCheckpoint()
-		_, _, waits := offsetbounds.PendingCheckpoint(row, row.SourceOffset().ValueOr(-1))
+		_, waits := offsetbounds.PendingCheckpoint(row, row.SourceOffset().ValueOr(-1))
 		return row.KnownToPassCheckpointFilters() && (!committed || behind || waits)
 	})
 }
@@ -174,8 +175,7 @@ func isGroupKeepingUp(f *flow.Flow, group string, since int64) bool {
 			continue
 		}
 		checkpoint, _, isCommitted, isBehind := row.CompareTargetWithCheckpoint()
-		isPending := f.Model.SnapshotEndMs-offsetbounds.CheckpointUncommittedSince(checkpoint) <= f.GroupSyncDeadlineMs()
-		if !isCommitted || isBehind && !isPending {
+		if !isCommitted || isBehind && !links.HasCurrentOffset(row) {
 			return false
 		}
 		hasNewCheckpoint = hasNewCheckpoint || checkpoint.Time > since
