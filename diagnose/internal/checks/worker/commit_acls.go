@@ -74,9 +74,7 @@ func (d *aclDenial) addIfLockedOut(row flow.GroupPartition, needed []access.Oper
 	d.onTarget = slices.DeleteFunc(needed, func(op access.Operation) bool { return !walk.IsLockedOut(f, f.Dst, principal, op) })
 }
 
-func isOverdue(row flow.GroupPartition) bool {
-	return links.Commit(row).IsOverdue()
-}
+func isOverdue(row flow.GroupPartition) bool { return links.Commit(row).IsOverdue() }
 
 var committingPrincipalCache flow.Cache[string]
 
