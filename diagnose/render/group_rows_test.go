@@ -219,6 +219,33 @@ func TestEveryRowHasAWayToItsFix(t *testing.T) {
 	}
 }
 
+func TestScriptHasEveryFixOfTheScreen(t *testing.T) {
+	fix, problems := FixOfScreen(diagnoseLivedIn(t, "backfill-and-excluded-topic"))
+	var steps []string
+	for _, step := range fix.Steps {
+		steps = append(steps, step.Text)
+	}
+	want := []string{"set topics of the connector mm2-source", "set topics of the connector mm2-checkpoint", "run this as a service"}
+	if !slices.Equal(steps, want) || !strings.Contains(problems, "(MM2D-204); ") || !strings.HasSuffix(problems, "(MM2D-402)") {
+		t.Errorf("got %q for %s", steps, problems)
+	}
+}
+
+func TestScriptAsksForAFixWithoutSteps(t *testing.T) {
+	fix := inSequence([]*finding.Fix{{Text: "Start the workers."}, {Text: "Resume it.", Steps: []finding.FixStep{{Text: "resume"}}}})
+	if len(fix.Steps) != 2 || fix.Steps[0].Text != "Start the workers." {
+		t.Errorf("got %+v", fix.Steps)
+	}
+}
+
+func TestOneVerificationLooksAtAllGroups(t *testing.T) {
+	got := string(text(t, diagnoseLivedIn(t, "several-groups-on-target"), standardScreen))
+	const want = "\nVerify   mm2doctor diagnose mm2.properties --records   # after "
+	if strings.Count(got, "\nFix ") != 3 || strings.Count(got, "\nVerify ") != 1 || !strings.Contains(got, want) {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestTableOfGroupsKnowsOfAStop(t *testing.T) {
 	got := string(text(t, diagnoseLivedIn(t, "paused-260s-files"), Options{ShowGroups: true}))
 	if strings.Count(got, "resumes for now") != 3 || strings.Count(got, "resumes correctly") != 1 {

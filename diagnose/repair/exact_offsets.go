@@ -50,8 +50,7 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) [
 	apply := "set the offsets; the command shows its plan, and asks"
 	running := slices.DeleteFunc(distinct(rows, groupOfRow), func(group string) bool { return !mayCommitOnSource(f, group) })
 	if len(running) > 0 { // a plan is refused if a group commits on the source before the write
-		apply = fmt.Sprintf("apply the plan while the consumers of %s are stopped on %s, then start them again",
-			flow.JoinTruncated(running, 3), f.Source)
+		apply = fmt.Sprintf("set the offsets; stop the consumers of %s on %s meanwhile", flow.JoinTruncated(running, 3), f.Source)
 	}
 	changes := OnGroups(gate.Set, f.Target, distinct(rows, groupOfRow)...)
 	if isRewind {

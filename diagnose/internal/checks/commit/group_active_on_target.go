@@ -164,7 +164,7 @@ func stopAndRewindFix(f *flow.Flow, rows []flow.GroupPartition, consumers, closi
 	return repair.Fix{
 		Mode:   mm2.ModeKafka,
 		WaitMs: repair.NextCommitWaitMs(f),
-		Text:   strings.TrimSpace("Stop its consumers on " + f.Target + ", and rewind it: MirrorMaker 2 never lowers an offset. " + closing),
+		Text:   strings.TrimSpace("Stop its consumers on " + f.Target + ", and rewind it. " + closing),
 		Steps:  append([]repair.Step{stopConsumersStep(f, rows[0].Group, ": "+consumers)}, repair.RewindAfterStopSteps(f, rows)...),
 	}
 }
