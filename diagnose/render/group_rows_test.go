@@ -209,9 +209,9 @@ func TestMergedRowSaysThatRecordsAreLost(t *testing.T) {
 
 func TestEveryRowHasAWayToItsFix(t *testing.T) {
 	for name, want := range map[string]string{
-		"several-groups-on-target": "Cause MM2D-303 (billing): ",
-		"dead-with-frozen-group":   "Cause MM2D-402 (",
-		"new-group":                "If a failover needs what is excluded, --group NAME shows the fix.",
+		"several-groups-on-target":    "Cause MM2D-303 (billing): ",
+		"backfill-and-excluded-topic": "Cause MM2D-402 (backfill): ",
+		"new-group":                   "If a failover needs what is excluded, --group NAME shows the fix.",
 	} {
 		if got := oneLine(string(text(t, diagnoseLivedIn(t, name, codes.GroupFilteredOut), standardScreen))); !strings.Contains(got, want) {
 			t.Errorf("%s lacks %q: %s", name, want, got)
