@@ -17,7 +17,8 @@ type Answer struct {
 	Faults []*finding.Finding
 	// Causes are the independent findings that need a fix, the worst first.
 	Causes []*finding.Finding
-	// Lead is the first cause, which the headline is about. It is nil if nothing is known to be wrong, or if Stop is set.
+	// Lead is the first cause, which the headline is about. It is nil if nothing is known to be wrong, if Stop is set,
+	// or if groups that wait matter more.
 	Lead *finding.Finding
 	// Stop is the report's suspected stop, if that takes the place of Lead.
 	Stop *finding.SuspectedStop
@@ -41,7 +42,7 @@ func Of(r *finding.Report) *Answer {
 	a.Causes = a.causesAmong(r.Findings)
 	if r.SuspectedStop != nil && !a.outranksSuspectedStop(r.Findings) {
 		a.Stop = r.SuspectedStop
-	} else if len(a.Causes) > 0 {
+	} else if len(a.Causes) > 0 && !r.Summary.IsOnlyPending {
 		a.Lead = a.Causes[0]
 	}
 	return a
@@ -64,7 +65,7 @@ func (a *Answer) Verdict(isConfirmed bool) finding.Verdict {
 	switch {
 	case has(Broken):
 		return finding.VerdictBroken
-	case has(Degraded):
+	case has(Degraded) && !a.IsOnlyPending(isConfirmed):
 		return finding.VerdictDegraded
 	case has(Unknown), !isConfirmed, a.HasGroupAtRisk():
 		return finding.VerdictUnknown
@@ -81,7 +82,7 @@ func (a *Answer) HasGroupAtRisk() bool {
 	return slices.ContainsFunc(a.Rows, func(row Row) bool { return row.isAtRisk })
 }
 
-// IsPending reports whether nothing is known to be wrong, but some group still waits for its offset, its records or a
+// IsPending reports whether nothing is worse than that some group still waits for its offset, its records or a
 // checkpoint. The report must have its verdict.
 func (a *Answer) IsPending(r *finding.Report) bool {
 	s := &r.Summary
@@ -89,11 +90,16 @@ func (a *Answer) IsPending(r *finding.Report) bool {
 	return s.IsOnlyPending || lacksCheckpoint
 }
 
-// IsOnlyPending takes the argument of Verdict. It reports whether the verdict would be healthy without the groups that wait for
-// work which is under way.
+// IsOnlyPending takes the argument of Verdict. It reports whether nothing is worse than that some groups wait for work which is
+// under way. A standing warning of duplicates must not hide them, since they are why a failover has to wait.
 func (a *Answer) IsOnlyPending(isConfirmed bool) bool {
-	others := Answer{Faults: a.Faults, Rows: slices.DeleteFunc(slices.Clone(a.Rows), func(row Row) bool { return row.State == Pending })}
-	return len(others.Rows) < len(a.Rows) && others.Verdict(isConfirmed) == finding.VerdictHealthy
+	isWorse := func(row Row) bool {
+		costsOnlyDuplicates := row.State == Degraded && row.Harm == HasExcessDuplicates && !row.isAtRisk
+		return row.State != Pending && !costsOnlyDuplicates && (row.isAtRisk || row.State != OK && row.State != Neutral)
+	}
+	isPending := func(row Row) bool { return row.State == Pending }
+	mayHarmGroups := func(f *finding.Finding) bool { return !f.IsBackground || f.IsInconclusive() }
+	return isConfirmed && slices.ContainsFunc(a.Rows, isPending) && !slices.ContainsFunc(a.Rows, isWorse) && !slices.ContainsFunc(a.Faults, mayHarmGroups)
 }
 
 // HoldsUpFlow reports whether a finding is the one cause of all that groups suffer at once.

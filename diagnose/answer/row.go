@@ -73,8 +73,8 @@ const (
 	MayLoseRecords // no record is known to be lost
 	HasStopped
 	IsUndecided
-	HasExcessDuplicates
 	IsWaiting
+	HasExcessDuplicates
 	Resumes
 	IsElsewhere
 	IsLeftOut

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -112,7 +113,11 @@ func concernsRow(fd *finding.Finding, row flow.GroupPartition) bool {
 func earlierBreakages(symptom finding.Code) (causes []possibleCause) {
 	concernsEffect := func(cause, effect *candidate) bool {
 		row := effect.subject.Row
-		return !row.IsSet() || row.Group == "" || concernsRow(cause.finding, row)
+		if !row.IsSet() || row.Group == "" {
+			return true
+		}
+		isOlder := symptom == codes.TooManyDuplicates && breakageOf[cause.finding.Code].reach == stops && outcome.WasFrozenBeforeStop(row)
+		return concernsRow(cause.finding, row) && !isOlder
 	}
 	least := breakageOf[symptom].symptomOf
 	for _, b := range breakages {

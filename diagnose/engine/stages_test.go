@@ -230,22 +230,21 @@ func TestSecondOffsetSyncsTopic(t *testing.T) {
 			setSyncs(s, partitionSyncs(s.TakenAt, [2]int64{1099, 999}, [2]int64{600, 500}))
 		}
 	}
-	// The group is below the oldest offset sync, and has consumed further since its checkpoint.
+	// The group is below the oldest offset sync, and so has no offset on the target.
 	behind := func(change func(*snapshot.Snapshot)) func(*snapshot.Snapshot) {
 		return func(s *snapshot.Snapshot) {
 			change(s)
 			s.Clusters[0].Groups.OrZero()[0].Offsets.OrZero()[0].Offset = 550
-			checkpoint := &s.Flows[0].CheckpointSummary.OrZero().Newest[0]
-			checkpoint.Upstream, checkpoint.Downstream = 401, 301
-			s.Clusters[1].Groups.OrZero()[0].Offsets.OrZero()[0].Offset = 301
+			flows.EditFact(&s.Flows[0].CheckpointSummary, func(c *snapshot.CheckpointSummary) { c.Newest = nil })
+			s.Clusters[1].Groups.OrZero()[0].Offsets = snapshot.KnownFact([]snapshot.CommittedOffset{})
 		}
 	}
 	const beforeTheSwitch = 21 * 60 * flows.Minute // the topic in use began 20 hours ago
 	runCheckCases(t, 107, []checkCase{
 		{name: "one topic"},
-		{name: "another separator", change: behind(other("a", "mm2-offset-syncs_b_internal", beforeTheSwitch)), want: finding.Warning, inCause: `"_"`},
+		{name: "another separator", change: behind(other("a", "mm2-offset-syncs_b_internal", beforeTheSwitch)), want: finding.Error, inCause: `"_"`},
 		{name: "no group is behind", change: other("b", "mm2-offset-syncs.a.internal", beforeTheSwitch), want: finding.Info},
-		{name: "another place", change: behind(other("b", "mm2-offset-syncs.a.internal", beforeTheSwitch)), want: finding.Warning, inCause: "location was changed"},
+		{name: "another place", change: behind(other("b", "mm2-offset-syncs.a.internal", beforeTheSwitch)), want: finding.Error, inCause: "location was changed"},
 		{name: "the other one is the newer", want: finding.Warning, inCause: "the second topic is newer", change: func(s *snapshot.Snapshot) {
 			other("b", "mm2-offset-syncs.a.internal", 0)(s)
 			s.Flows[0].RunningConfig = snapshot.UnknownFact[snapshot.ConnectorConfigs](snapshot.NotAsked("no config topic"))

@@ -234,7 +234,7 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 		return true
 	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
 		return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
-	case outcome.Rank(s.Outcome) > outcome.Rank(finding.OutcomePending):
+	case outcome.Rank(s.Outcome) > outcome.Rank(finding.OutcomeDuplicates): // those have their warning
 		return false
 	case r.PastedInputs.IsOffline(): // pasted output cannot show progress, so a pending partition does not count as healthy
 		isPending := func(row finding.PartitionResult) bool { return row.Status == outcome.StatusPending }

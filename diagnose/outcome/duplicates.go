@@ -154,3 +154,10 @@ func splitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
 func isCheckpointDue(row flow.GroupPartition) bool {
 	return row.PendingCommit(row.SourceOffset().OrZero()) > row.Checkpoint().OrZero().Downstream
 }
+
+// WasFrozenBeforeStop reports whether a group's offset was frozen already when the flow wrote its last checkpoint. Ending a stop would
+// not renew it.
+func WasFrozenBeforeStop(row flow.GroupPartition) bool {
+	f := row.Flow
+	return AgeOfBasisMs(row)-(f.Model.SnapshotStartMs-f.LastCheckpointTime()) > frozenAfterMs(f) && ExcessOf(row) >= Frozen
+}

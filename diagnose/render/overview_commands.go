@@ -15,13 +15,17 @@ import (
 func (p *printer) waitCommand() string {
 	s := p.report.Summary
 	isOpen := s.Verdict == finding.VerdictUnknown || p.answer.IsPending(p.report)
-	if p.opts.RerunCommand == "" || !isOpen || s.Outcome != finding.OutcomePending && !p.report.AwaitsOnlyCheckpoints() {
+	if p.opts.RerunCommand == "" || !isOpen || s.Outcome != finding.OutcomePending && !s.IsOnlyPending && !p.report.AwaitsOnlyCheckpoints() {
 		return ""
 	}
 	if overdue := slices.ContainsFunc(p.report.Partitions, func(r finding.PartitionResult) bool { return r.Disposition == finding.DispositionUnknown }); overdue {
 		return p.opts.RerunCommand + " --observe 5m"
 	}
-	return fmt.Sprintf("%s --wait %dm", p.opts.RerunCommand, cmp.Or((s.DueSeconds+59)/60, defaultWaitMinutes))
+	return p.opts.RerunCommand + p.waitFlag()
+}
+
+func (p *printer) waitFlag() string {
+	return fmt.Sprintf(" --wait %dm", cmp.Or((p.report.Summary.DueSeconds+59)/60, defaultWaitMinutes))
 }
 
 // defaultWaitMinutes exceeds the ten minutes in which MirrorMaker 2 discovers new groups and topics by default.
@@ -51,6 +55,9 @@ func (p *printer) verifyCommand(fixes []*finding.Fix) string {
 	}
 	if slices.ContainsFunc(fixes, setsExactOffsets) && !p.opts.HasComparedRecords {
 		command = withRecords(command)
+	}
+	if p.report.Summary.IsOnlyPending {
+		command += p.waitFlag()
 	}
 	return command + withPrefix("   # after ", longestWait(fixes))
 }

@@ -29,7 +29,7 @@ func judgeNextCheckpoint(row flow.GroupPartition) Link {
 		return Link{State: Late}
 	case isOutrun && mayAwaitNextRound(row):
 		return Link{State: Waiting}
-	case isOutrun && AwaitsFirstRound(row.Flow):
+	case isOutrun && (AwaitsFirstRound(row.Flow) || awaitsTask(row)):
 		return Link{State: Waiting, IsDelayed: true}
 	case isOutrun:
 		return inDoubt("either the group has just resumed, or its checkpoints have stopped")
@@ -39,6 +39,11 @@ func judgeNextCheckpoint(row flow.GroupPartition) Link {
 		return Link{State: Waiting}
 	}
 	return Link{State: Renewed}
+}
+
+// awaitsTask reports whether a connector that serves other groups has yet to find this one again.
+func awaitsTask(row flow.GroupPartition) bool {
+	return AwaitsDiscovery(row.Flow, row.Group) && isWritingCheckpoints(row.Flow)
 }
 
 // HasOutrunCheckpoint reports whether the group is further ahead of an old checkpoint than translation explains. Checkpoint says

@@ -51,12 +51,26 @@ func isUncommittedBelowNewestSync(row flow.GroupPartition) bool {
 	return mayLoseSyncsAtRestart(f) && isBelowNewestSync && flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row})
 }
 
-// IsLeftToRest reports whether a task that commits for other groups has forgotten the group's checkpoint. That ends when the group
-// passes the loaded offset sync. If the release may be free of the bug, a group without any offset is not given that excuse.
+// IsLeftToRest reports whether a task that commits for other groups no longer holds the group's uncommitted checkpoint. Its next
+// checkpoint ends that. If the release may be free of the bug, a group without any offset is not given that excuse.
 func IsLeftToRest(row flow.GroupPartition) bool {
 	f := row.Flow
 	isExplained := row.TargetOffset().Known() || losesSyncsAtRestart(f)
-	return isExplained && IsCheckpointForgotten(row) && isCommitting(f) && lastCommitTime(f) > lastStart(f).OrZero()
+	if !isExplained || !flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row}) || !isCommitting(f) {
+		return false
+	}
+	if commitsOnlyLastRound(f) {
+		return !wasInLastRound(row)
+	}
+	start, isStartKnown := f.LastCheckpointTaskStartTime()
+	isOfEarlierTask := isStartKnown && row.CheckpointTime() < start && start < lastCommitTime(f)
+	// An affected task would have written the checkpoint again, if it could translate the same offset.
+	return isOfEarlierTask && mayLoseSyncsAtRestart(f) && (IsCheckpointForgotten(row) || offsetbounds.HasPassedCheckpoint(row))
+}
+
+// commitsOnlyLastRound holds up to 3.4.0, where each round replaces all checkpoints in the task's memory (KAFKA-12468).
+func commitsOnlyLastRound(f *flow.Flow) bool {
+	return f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
 }
 
 // MayBeFrozenByRestart reports whether the group's checkpoint stands where that bug would leave it, if the release is not known:

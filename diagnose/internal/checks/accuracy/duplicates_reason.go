@@ -41,7 +41,7 @@ func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts, 
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	switch {
 	case links.IsLeftToRest(row):
-		return syncsLostInRestart
+		return cmp.Or(bugThatDropsSyncs(row), syncsMayBeLost)
 	case origin == finding.FromIntervals:
 		return intervals
 	case lagMax >= flow.HugeOffsetLagMax:

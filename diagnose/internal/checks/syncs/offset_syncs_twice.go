@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -145,19 +144,19 @@ func findAbandonedTopic(f *flow.Flow) check.Problem {
 	return nil
 }
 
-// NeedsOtherTopic reports whether a second offset-syncs topic concerns a group: it waits for a checkpoint, and its offset syncs may be
-// in that topic.
+// NeedsOtherTopic reports whether a second offset-syncs topic concerns a group: the offset syncs that it lacks may be there.
 func NeedsOtherTopic(row flow.GroupPartition) bool {
 	isNewer := func(a abandonedTopic) bool { return isNewerThanSyncsTopic(a.f, a.topic) }
 	return lacksOldSync(row) || slices.ContainsFunc(otherSyncsTopics(row.Flow), isNewer)
 }
 
-// lacksOldSync reports whether a group's commit precedes every offset sync in the topic in use, and has no checkpoint yet.
+// lacksOldSync reports whether a group's commit precedes every offset sync in the topic in use, and the group therefore has no
+// offset on the target, or too many duplicates.
 func lacksOldSync(row flow.GroupPartition) bool {
 	commit, syncs := row.SourceOffset().ValueOr(-1), row.SyncSummary().OrZero()
 	isBeforeSyncs := syncs == nil && hasTargetRecords(row) || syncs != nil && syncs.Oldest.Downstream > 0 && commit < syncs.Oldest.Upstream
-	needsCheckpoint := commit >= 0 && (!row.Checkpoint().Known() || offsetbounds.HasPassedCheckpoint(row))
-	return isBeforeSyncs && needsCheckpoint && row.PassesCheckpointFilters().ValueOr(true) && outcome.LeftoverOf(row) == outcome.NoLeftover
+	isHarmed := commit >= 0 && (!row.TargetOffset().Known() || outcome.ExcessOf(row) != outcome.NoExcess)
+	return isBeforeSyncs && isHarmed && row.PassesCheckpointFilters().ValueOr(true) && outcome.LeftoverOf(row) == outcome.NoLeftover
 }
 
 // partitionsWithoutOldSyncs counts the partitions that have groups for which lacksOldSync holds, and returns those groups.
