@@ -148,6 +148,9 @@ func (e *engine) candidateFromLintFinding(r snapshot.LintFinding) *candidate {
 		Bugs:        r.Bugs,
 		Docs:        "docs/codes/" + code.String() + ".md",
 	}
+	if r.Slug == slugs.ReplicatedFromTheMiddle { // the code's title says that it has happened
+		f.Title = "The source connector skips records where it has no stored offset"
+	}
 	for _, x := range r.Fixes {
 		fix := finding.Fix{Mode: x.Mode, Text: x.Text}
 		if x.Where != "" {
@@ -175,8 +178,9 @@ func severityNamed(text string) finding.Severity {
 }
 
 // mergeSameCode handles a problem that was found twice: by linting the configuration file (l), and by checking the
-// clusters (clusterFindings). Each cluster finding with l's code, in a flow that l applies to, gets l's location in the
-// file. If it also has l's slug, it gets the user's reason for suppressing l, unless it already has a reason. l is then
+// clusters (clusterFindings). Each cluster finding in a flow that l applies to gets l's location in the file, if it has
+// l's code or blames l's setting.
+// If it also has l's slug, it gets the user's reason for suppressing l, unless it already has a reason. l is then
 // marked as attached, so that the problem is not listed a second time.
 func (e *engine) mergeSameCode(l *lintFinding, clusterFindings []*candidate) {
 	if l.code() == codes.KnownBug && e.model.IsFromPaste() {
@@ -185,7 +189,8 @@ func (e *engine) mergeSameCode(l *lintFinding, clusterFindings []*candidate) {
 		return
 	}
 	for _, c := range clusterFindings {
-		if c.finding.Code != l.code() || !l.appliesToFlow(c.finding.Flow) {
+		blamesSetting := l.hasLiveCheck() && c.finding.Subject.Key != "" && strings.HasSuffix(l.original.Key, c.finding.Subject.Key)
+		if c.finding.Code != l.code() && !blamesSetting || !l.appliesToFlow(c.finding.Flow) {
 			continue
 		}
 		l.isAttached = true

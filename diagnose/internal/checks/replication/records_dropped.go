@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -132,11 +131,13 @@ func (p droppedRecords) Finding() *finding.Finding {
 		fd.AddEvidence("after the gap", finding.FormatOffsetPair(gap.Source.End, gap.Target.End))
 	}
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "the records that are missing on the target"))
-	switch {
+	switch offsetReset, isLatest := startsAtLatest(row.SourceConnector()); {
 	case p.row.SourceConnector().HasTransforms():
 		fd.Cause += ". The source connector has transforms, which may drop records on purpose"
 	case p.row.SourceConnector().ToleratesErrors():
 		fd.Cause += ". With errors.tolerance=all, the source connector drops the records that the target rejects"
+	case isLatest:
+		fd.Cause += ". " + blameOffsetReset(fd, row, offsetReset)
 	default:
 		fd.Cause += ". The cause was not found. An earlier errors.tolerance=all or transform would have left no trace"
 	}
@@ -160,14 +161,9 @@ func describeLoss(lost *finding.CountRange) string {
 
 func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
-	steps := []repair.Step{
-		repair.ManualStep{Text: "list the missing records", Command: repair.CompareTopicCommand(f, p.row.Topic, "").Command},
-	}
-	if p.row.SourceConnector().ToleratesErrors() {
-		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
-	}
+	list := repair.ManualStep{Text: "list the missing records", Command: repair.CompareTopicCommand(f, p.row.Topic, "").Command}
 	text := "Let the groups consume past the missing records on " + f.Source + " before a failover: MirrorMaker 2 " +
-		"does not go back for them. Then accept the gap, as diagnose will show. Use errors.tolerance=none, so that a " +
-		"rejected record fails the task instead of being dropped. The task's error then gives the reason (MM2D-119)."
-	return repair.MM2Fix(text, 0, steps...)
+		"does not go back for them. Then accept the gap, as diagnose will show."
+	prevention, changes := preventNextGap(p.row)
+	return repair.MM2Fix(text+prevention, 0, append([]repair.Step{list}, changes...)...)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var gapInPartition = check.Check{
@@ -76,10 +77,11 @@ func (p partitionGap) Finding() *finding.Finding {
 		Kind:       check.KindGap,
 		OccurredMs: gap.Time,
 		Title:      fmt.Sprintf("Replication to %s has lost %s", f.Target, finding.CountOf(total.missing).WithNoun("record")),
-		Cause: fmt.Sprintf("%s-%d on %s lacks %s of %s-%d, between source offsets %d and %d. %s", row.TargetTopicName, row.Part, f.Target,
-			finding.CountOf(gap.Missing).WithNoun("record"), row.Topic, row.Part, gap.Source.Start, gap.Source.End, p.describeCause()),
+		Cause: fmt.Sprintf("%s-%d on %s lacks %s of %s-%d, between source offsets %d and %d", row.TargetTopicName, row.Part, f.Target,
+			finding.CountOf(gap.Missing).WithNoun("record"), row.Topic, row.Part, gap.Source.Start, gap.Source.End),
 		Consequence: "Consumers on " + f.Target + " never receive these records: MirrorMaker 2 does not go back for them.",
 	}
+	fd.Cause += ". " + p.describeCause(fd)
 	if gap.Missing.Min < gap.Missing.Max && row.HoleExcuse() == loss.Markers {
 		fd.Consequence += " The count is a range because some offsets may have held transaction markers."
 	}
@@ -94,21 +96,41 @@ func (p partitionGap) Finding() *finding.Finding {
 	return fd
 }
 
-func (p partitionGap) describeCause() string {
+func (p partitionGap) describeCause(fd *finding.Finding) string {
 	connector := p.row.SourceConnector()
 	setting, isLatest := startsAtLatest(connector)
 	switch {
 	case !p.isOnSource() && p.newest.IsAtEnd:
 		return "The source deleted them before they were replicated"
 	case isLatest:
-		return fmt.Sprintf("With auto.offset.reset=latest (%s), a connector skips to the end of the log if it has no usable "+
-			"stored offset, as after it was renamed", flow.ConfigOrigin(setting))
+		return blameOffsetReset(fd, p.row, setting)
 	case connector.ToleratesErrors():
 		return "With errors.tolerance=all, the source connector drops the records that the target rejects"
 	case !p.isOnSource():
 		return "The source has deleted them, so its retention may have overtaken a stopped or slow connector"
 	}
 	return "The cause was not found. The connector's offsets may have been changed, or it had errors.tolerance=all or a transform"
+}
+
+// blameOffsetReset returns the cause of a gap. By the key, the warning about that setting becomes a part of the finding.
+func blameOffsetReset(fd *finding.Finding, row flow.GroupPartition, setting snapshot.ConfigEntry) string {
+	fd.Subject = row.FindingSubject()
+	fd.Subject.Key = setting.Key
+	return fmt.Sprintf("With auto.offset.reset=latest (%s), a connector skips to the end of the log if it has no usable "+
+		"stored offset, as after it was renamed or got other storage topics", flow.ConfigOrigin(setting))
+}
+
+// preventNextGap returns the changes of the settings that let a connector pass over records, and a sentence for each.
+func preventNextGap(row flow.GroupPartition) (text string, steps []repair.Step) {
+	if _, isLatest := startsAtLatest(row.SourceConnector()); isLatest {
+		text += " auto.offset.reset=earliest prevents the next gap, but does not fill this one."
+		steps = append(steps, startAtEarliestStep(row.Flow))
+	}
+	if row.SourceConnector().ToleratesErrors() {
+		text += " With errors.tolerance=none, a rejected record fails the task instead of being dropped."
+		steps = append(steps, repair.SetSourceConnectorConfigStep(row.Flow, mm2.KeyErrorsTolerance, "none"))
+	}
+	return text, steps
 }
 
 // Fixes does not replicate the partitions again, which would duplicate all their later records.
@@ -121,15 +143,8 @@ func (p partitionGap) Fixes(m check.MergedFinding) []repair.Fix {
 		command := repair.CompareTopicCommand(f, gaps[at].row.Topic, "").Command
 		steps = append(steps, repair.ManualStep{Text: "list the missing records", Command: command})
 	}
-	if _, isLatest := startsAtLatest(p.row.SourceConnector()); isLatest {
-		text += " auto.offset.reset=earliest prevents the next gap, but does not fill this one."
-		steps = append(steps, startAtEarliestStep(f))
-	}
-	if p.row.SourceConnector().ToleratesErrors() {
-		text += " With errors.tolerance=none, a rejected record fails the task instead of being dropped."
-		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
-	}
-	return repair.MM2Fix(text+" "+acceptanceAdvice(f, gaps), 0, steps...)
+	prevention, changes := preventNextGap(p.row)
+	return repair.MM2Fix(text+prevention+" "+acceptanceAdvice(f, gaps), 0, append(steps, changes...)...)
 }
 
 // acceptanceAdvice names the gaps by a time, so that the entry is one line for any number of partitions.
