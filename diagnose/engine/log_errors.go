@@ -104,7 +104,7 @@ func (e *engine) proposeFatalCause(f *flow.Flow, code finding.Code, cause *mm2.F
 		strength: fatalCause,
 		logged:   &errorGroup{LogError: snapshot.LogError{Cause: cause.ID}, cause: cause},
 		text:     cause.Meaning,
-		fixes:    fixAndRestart(f, cause.Fix, connectorsDownWith(code)),
+		fixes:    fixAndRestart(f, adviceFor(f, cause), connectorsDownWith(code)),
 	})
 	return x
 }
@@ -167,7 +167,7 @@ func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 		Consequence: "While the logged error lasts, records or group offsets may not reach " + f.Target + "."}
 	fix := "Read the first occurrence in the log, with its stack trace and the lines before it, and correct what it names."
 	if g.cause != nil {
-		fd.Slug, fd.Cause, fix = finding.Slug(g.cause.Family), "the log shows that "+g.cause.Meaning, g.cause.Fix
+		fd.Slug, fd.Cause, fix = finding.Slug(g.cause.Family), "the log shows that "+g.cause.Meaning, adviceFor(f, g.cause)
 		addRelevantSettings(f, fd, g.cause)
 	} else if bug := bugs.FindLoggedBug(f, g.Bugs...); bug != nil && g.Stops == "" {
 		return prebuiltProblem{bug.Finding(), bug.Fixes(check.MergedFinding{Flow: f})}

@@ -33,6 +33,8 @@ func (e *engine) applyLogMessages() {
 			}
 		}
 		e.reportLogErrors(f)
+		e.confirmRefusedLogin(f, f.Src)
+		e.confirmRefusedLogin(f, f.Dst)
 		e.reportChurn(f)
 	}
 }

@@ -48,9 +48,9 @@ func (r *reported) fixOfLoggedCause(all []*reported) []repair.Fix {
 	f, g := r.flow(), r.winner.logged
 	if !g.needsRestart() {
 		changesSource := len(g.cause.Settings) > 0 && r.stuckConnector() == flow.SourceConnectorClass
-		return []repair.Fix{{Text: g.cause.Fix, WaitMs: repair.RestartToFirstCommitMs(f), RestartsSourceTasks: changesSource}}
+		return []repair.Fix{{Text: adviceFor(f, g.cause), WaitMs: repair.RestartToFirstCommitMs(f), RestartsSourceTasks: changesSource}}
 	}
-	return fixAndRestart(f, g.cause.Fix, slices.Concat(r.connectorsWithSameWinner(all), connectorsWithCause(f, g.cause)))
+	return fixAndRestart(f, adviceFor(f, g.cause), slices.Concat(r.connectorsWithSameWinner(all), connectorsWithCause(f, g.cause)))
 }
 
 // fixAndRestart restarts the connectors of the classes or, if none is known, the source and the checkpoint connector.

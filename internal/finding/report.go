@@ -378,12 +378,15 @@ func (f *Finding) IsAboutConnection() bool {
 // KindTransient is the Finding.Kind of a problem that may go away by itself and has not been seen to persist.
 const KindTransient = "passing"
 
+// KindSharedByMM2 is the Finding.Kind of a failed connection that MirrorMaker 2 is seen to suffer too.
+const KindSharedByMM2 = "shared-by-mm2"
+
 // KindQuestion is the Finding.Kind of a harm that depends on what only the operator knows.
 const KindQuestion = "question"
 
 // IsInconclusive reports whether the finding needs investigation but does not prove that a flow is broken.
 func (f *Finding) IsInconclusive() bool {
-	return f.IsAboutConnection() || f.Kind == KindTransient || f.isQuestion()
+	return f.IsAboutConnection() && f.Kind != KindSharedByMM2 || f.Kind == KindTransient || f.isQuestion()
 }
 
 // isQuestion reports whether a harm is open until the operator answers, or lets mm2doctor read the records.

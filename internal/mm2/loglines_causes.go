@@ -19,6 +19,7 @@ const (
 // The values of FailureCause.ID that other code refers to by name.
 const (
 	CauseAclDenied    = "acl"
+	CauseCredentials  = "credentials"
 	CausePositionLost = "position-lost"
 	CauseMissingTopic = "missing-topic"
 
@@ -162,7 +163,7 @@ var failureCauses = []FailureCause{
 		Fix:      "Set sasl.mechanism for that cluster to one that the message lists as enabled; if it lists none, the listener does not use SASL: correct security.protocol.",
 	},
 	{
-		ID:       "credentials",
+		ID:       CauseCredentials,
 		Family:   FamilyConnection,
 		Blocks:   true,
 		Settings: []string{"sasl.jaas.config", "sasl.mechanism"},
