@@ -28,6 +28,9 @@ func (e *engine) severityAsStartupError(l *lintFinding, clusterFindings []*candi
 			continue
 		}
 		severity = max(severity, finding.Warning)
+		if strings.HasSuffix(l.original.Key, "sasl.jaas.config") { // a connector without a usable login never starts
+			severity = finding.Error
+		}
 		for _, c := range clusterFindings {
 			if c.finding.Flow == f.Name() && !c.finding.IsInconclusive() {
 				severity = max(severity, c.finding.Severity)

@@ -62,6 +62,8 @@ func findUnusableCredentials(s *setup) (found problems) {
 	for _, c := range all {
 		if p, isUnshared := c.findUnsharedSecurity(); isUnshared {
 			found = append(found, p)
+		} else if p, differ := c.findDifferingPasswords(); differ {
+			found = append(found, p)
 		} else if fault, cause := c.findFault(anyHasJAAS); fault != noSecurityFault {
 			found = append(found, unusableCredentials{c, fault, settingLocation(cause)})
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -18,7 +19,9 @@ func ToSnapshotFindings(found []finding.Finding, suppressionOf func(*finding.Fin
 	for i := range found {
 		f := &found[i]
 		if securityKey.MatchString(f.Subject.Key) {
-			continue // a snapshot must not contain security settings
+			if f = withoutLogin(*f); f == nil {
+				continue // a snapshot must not contain security settings
+			}
 		}
 		if f.Slug == slugs.ConfigurationUnreadable {
 			continue // it is a limit of check, and no fault of the deployment
@@ -43,6 +46,22 @@ func ToSnapshotFindings(found []finding.Finding, suppressionOf func(*finding.Fin
 		})
 	}
 	return stored
+}
+
+// withoutLogin keeps of a login that cannot work only that fact, in words that quote nothing of it. It returns nil for other findings.
+func withoutLogin(f finding.Finding) *finding.Finding {
+	if f.Severity != finding.Error || !isJAASKey(f.Subject.Key) {
+		return nil
+	}
+	switch f.Slug {
+	case slugs.MalformedValue:
+		f.Cause = "The login is malformed, so Kafka's clients do not start."
+		f.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: "Write it as one login module with its options, and end it with a semicolon."}}
+	case slugs.CredentialsMissing: // its texts name only connectors, clusters, keys and protocols
+	default:
+		return nil
+	}
+	return &f
 }
 
 // storedKind returns the code and slug by which diagnose matches a finding with what it sees on the clusters. A snapshot

@@ -191,7 +191,7 @@ func (o *Config) openConnectorCluster(s *Session, inputs *input.LoadedFiles, ms 
 		writtenKey = func(key string) string { return prefix + key }
 	}
 	var props []security.Property
-	for _, m := range ms {
+	for _, m := range withMalformedLoginsLast(ms, prefix) {
 		if m.SourceAlias() != f.Source || m.TargetAlias() != f.Target {
 			continue
 		}
@@ -217,5 +217,9 @@ func (o *Config) openConnectorCluster(s *Session, inputs *input.LoadedFiles, ms 
 	if len(addrs) == 0 {
 		return collect.Cluster{}, problem.Usagef("no connector of %s has %sbootstrap.servers; specify the address with %s HOST:PORT", f.Name(), prefix, flag)
 	}
-	return o.openCluster(s, inputs, alias, addrs, mm2Client{props, writtenKey}, config)
+	cluster, err := o.openCluster(s, inputs, alias, addrs, mm2Client{props, writtenKey}, config)
+	if failure := malformedLoginFailure(alias, props, err); failure != nil && config == "" && o.AllowPasted {
+		return collect.Cluster{Alias: alias, Bootstrap: addrs, UsesMM2Credentials: true, ConnectFailure: failure}, nil
+	}
+	return cluster, err
 }

@@ -60,11 +60,29 @@ func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 	if fixes := p.protocolFix(m.Model); fixes != nil {
 		return fixes
 	}
-	fixes := repair.KafkaFix(p.cluster.ConnectionFailure.Advice, 0)
+	fixes := repair.KafkaFix(p.cluster.ConnectionFailure.Advice+p.otherConnectorsText(m.Model), 0)
 	if !p.mayBeLost {
 		return fixes
 	}
 	return append(fixes, lostSourceFixes(m.Model, p.cluster)...)
+}
+
+// otherConnectorsText names all that have their own copy of the refused settings. mm2doctor has tried those of only one.
+func (p failedConnection) otherConnectorsText(model *flow.Model) string {
+	if p.cluster.CommandConfig != "" || p.cluster.ConnectionFailure.Code != int(codes.AuthenticationFailed) {
+		return ""
+	}
+	var names []string
+	for _, f := range model.Flows {
+		hasOwnSettings := (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect) && f.SourceConnector != "" && f.CheckpointConnector != ""
+		if hasOwnSettings && (f.Source == p.cluster.Alias || f.Target == p.cluster.Alias) {
+			names = append(names, f.SourceConnector, f.CheckpointConnector)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return " (do so in each of the connectors " + flow.JoinTruncated(names, 4) + ")"
 }
 
 // lostSourceFixes offers the failover from a cluster or, if that has taken place, the next step.
