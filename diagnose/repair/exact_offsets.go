@@ -48,10 +48,9 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) [
 		commands = append(commands, strings.Join(append(words, flags...), " "))
 	}
 	apply := "set the offsets; the command shows its plan, and asks"
-	running := slices.DeleteFunc(distinct(rows, groupOfRow), func(group string) bool { return !f.Src.GroupHasMembers(group) })
+	running := slices.DeleteFunc(distinct(rows, groupOfRow), func(group string) bool { return !mayCommitOnSource(f, group) })
 	if len(running) > 0 { // a plan is refused if a group commits on the source before the write
-		apply = fmt.Sprintf("apply the plan while the consumers of %s are stopped on %s, then start them again",
-			flow.JoinTruncated(running, 3), f.Source)
+		apply = fmt.Sprintf("set the offsets; stop the consumers of %s on %s meanwhile", flow.JoinTruncated(running, 3), f.Source)
 	}
 	changes := OnGroups(gate.Set, f.Target, distinct(rows, groupOfRow)...)
 	if isRewind {
@@ -68,6 +67,12 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) [
 		SetsExactOffsets: true,
 		Effects:          effects,
 	}}
+}
+
+// mayCommitOnSource is also true of a job that uses assign(). It never has members, so one snapshot does not show whether it runs.
+func mayCommitOnSource(f *flow.Flow, group string) bool {
+	usesAssign := flow.LookupGroup(f.Src, group).OrZero().State.Known() && !f.Src.GroupHasRun(group) && !f.Model.IsFromPaste()
+	return f.Src.GroupHasMembers(group) || usesAssign
 }
 
 // areAllTopicsOf reports whether the groups have no offset in any other topic, on either cluster, so that --topic would change nothing.
@@ -95,13 +100,21 @@ func RewindFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
 			}
 		}
 	}
+	fix := Fix{Mode: mm2.ModeKafka, Text: rewindText(f, rows), Steps: SetExactOffsetsSteps(f, all, "--allow-rewind")}
+	if !slices.ContainsFunc(rows, residence.MayBeRealProgress) {
+		fix.rewound = rows
+	}
+	return fix
+}
+
+func rewindText(f *flow.Flow, rows []flow.GroupPartition) string {
+	groups := distinct(rows, groupOfRow)
 	whom := flow.JoinTruncated(groups, 3) + " on " + f.Target
-	text := "Rewind " + whom + "."
 	getsCondition := slices.ContainsFunc(rows, residence.MayBeRealProgress) // from the gate
 	if !getsCondition && slices.ContainsFunc(groups, func(group string) bool { return !residence.Of(f, group).IsSurelyOnSource() }) {
-		text = fmt.Sprintf("If the offsets on %s are the real progress, rewind %s.", f.Source, whom)
+		return fmt.Sprintf("If the offsets on %s are the real progress, rewind %s.", f.Source, whom)
 	}
-	return Fix{Mode: mm2.ModeKafka, Text: text, Steps: SetExactOffsetsSteps(f, all, "--allow-rewind")}
+	return "Rewind " + whom + "."
 }
 
 // mayBeHarmedByRewind is also true where translate might refuse, and so fail for the whole group.

@@ -24,13 +24,15 @@ type Flow struct {
 	Resource            *StrimziResource `json:"resource,omitempty"`
 	// ConnectAccess says what requests to ConnectURL need.
 	ConnectAccess ConnectAccess `json:"connectAccess,omitzero"`
+	// FoundWorker is set if the user gave only addresses, and the flow's connectors were found in the topics of a Connect cluster.
+	FoundWorker FoundWorker `json:"foundWorker,omitzero"`
 	// ConnectorARNs holds the ARN of each connector class on MSK Connect, if the input is a saved description. Each of
 	// several connectors of a class is also listed under its name.
 	ConnectorARNs map[string]string `json:"connectorArns,omitempty"`
 
 	// FileConfig holds each connector's settings from the user's configuration file. It is unknown if the user gave only addresses.
 	FileConfig Fact[ConnectorConfigs] `json:"configured,omitzero"`
-	// RunningConfig is the configuration that MirrorMaker 2 itself stored (mm2-configs in dedicated mode, REST in Connect mode).
+	// RunningConfig is the configuration that MirrorMaker 2 itself stored (the worker's config topic, or its REST API).
 	RunningConfig Fact[ConnectorConfigs] `json:"running,omitzero"`
 	// DifferingSettings lists the keys in which the two differ, including those whose values a snapshot does not store.
 	DifferingSettings []DifferingSetting `json:"differing,omitempty"`
@@ -251,7 +253,13 @@ type TaskStatus struct {
 	Trace     string         `json:"trace,omitempty"` // message and root cause of the stack trace
 	Version   string         `json:"version,omitempty"`
 	Time      int64          `json:"time"` // timestamp (ms) of the status record
+	// IsConfirmed is set if the state has a time, and the worker that reported it is known to be alive.
+	IsConfirmed bool `json:"confirmed,omitempty"`
 }
+
+// IsCurrent reports whether a live worker stands behind the state. A status topic keeps RUNNING after a worker is killed. A
+// state without a time comes from the REST API.
+func (t TaskStatus) IsCurrent() bool { return t.Time == 0 || t.IsConfirmed }
 
 // AssignedGroups lists the consumer groups that the checkpoint connector has assigned to its tasks.
 type AssignedGroups struct {

@@ -14,16 +14,31 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// abandonedGroupLiveness is for a flow that has not written lately. The group of a Connect cluster is empty from the end
-// of its last worker until the broker removes it, up to ten minutes later.
-func abandonedGroupLiveness(f *flow.Flow) (Liveness, string) {
+// describeAbsenceOfWorkers returns "" unless the processes of a dedicated MirrorMaker 2 have left their group. That is empty from the end of its last
+// worker until the broker removes it, up to ten minutes later.
+func describeAbsenceOfWorkers(f *flow.Flow) string {
 	if group := workerGroupOf(f); group != nil && group.State.OrZero() == kafka.StateEmpty {
-		return LivenessSuspect, fmt.Sprintf("the group %q of MirrorMaker 2's workers has no members", group.ID)
+		return fmt.Sprintf("the group %q of MirrorMaker 2's workers has no members", group.ID)
 	}
-	if !HaveWorkersLeft(f) {
-		return LivenessUnknown, ""
+	return ""
+}
+
+// departedWorkerLiveness is for a flow whose found workers have left. Whatever they have stored, nothing runs it now.
+func departedWorkerLiveness(f *flow.Flow) (Liveness, string) {
+	var workers []string
+	for _, t := range f.Tasks.OrZero() {
+		workers = append(workers, t.Worker)
 	}
-	return LivenessSuspect, fmt.Sprintf("the group %q of the Connect workers has no members", f.Dst.ConnectGroups()[0].ID)
+	workers = slices.Compact(slices.Sorted(slices.Values(workers)))
+	why := fmt.Sprintf("no group of Connect workers on %s has %s any more, where MirrorMaker 2's connectors last ran",
+		f.FoundWorker.Cluster, flow.JoinTruncated(workers, 3))
+	switch last, hasWritten := LastActivity(f); {
+	case hasWritten && f.Model.SnapshotStartMs-last.At >= downAfterMs:
+		return LivenessDown, why
+	case hasJustShutDown(f):
+		return LivenessSuspect, why
+	}
+	return LivenessLeft, why
 }
 
 // workerGroupOf returns the group that the processes of a dedicated MirrorMaker 2 join on the target, or nil. A process that
@@ -48,8 +63,12 @@ func IsSeenToRun(f *flow.Flow) bool {
 	return group != nil && group.State.OrZero().Active() || targetGrew(f)
 }
 
-// HaveWorkersLeft reports whether the flow's tasks are unknown, and the target has only empty groups of Connect workers.
+// HaveWorkersLeft reports whether the workers of the flow's tasks are gone or, if the tasks are unknown, the target has only
+// empty groups of Connect workers.
 func HaveWorkersLeft(f *flow.Flow) bool {
+	if f.FoundWorker.HasLeft {
+		return true
+	}
 	return !f.Tasks.Known() && !f.Model.IsFromPaste() && len(f.Dst.ConnectGroups()) > 0 && hasNoWorker(f.Dst)
 }
 
