@@ -30,8 +30,8 @@ func departedWorkerLiveness(f *flow.Flow) (Liveness, string) {
 		workers = append(workers, t.Worker)
 	}
 	workers = slices.Compact(slices.Sorted(slices.Values(workers)))
-	why := fmt.Sprintf("no group of Connect workers on %s has %s any more, where MirrorMaker 2's connectors last ran",
-		f.FoundWorker.Cluster, flow.JoinTruncated(workers, 3))
+	why := fmt.Sprintf("the Connect workers that last ran the connectors (%s) have left their group on %s",
+		flow.JoinTruncated(workers, 3), f.FoundWorker.Cluster)
 	switch last, hasWritten := LastActivity(f); {
 	case hasWritten && f.Model.SnapshotStartMs-last.At >= downAfterMs:
 		return LivenessDown, why
