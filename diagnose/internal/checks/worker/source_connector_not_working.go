@@ -166,6 +166,11 @@ func (p stoppedProcess) Finding() *finding.Finding {
 }
 
 func (p stoppedProcess) Fixes(check.MergedFinding) []repair.Fix {
+	if activity.HaveWorkersLeft(p.flow) {
+		fixes := repair.StartMM2Fix(p.flow)
+		fixes[0].RestartsSourceTasks = true
+		return fixes
+	}
 	text := "Start " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
 		" again, and check the end of its log for why it stopped."
 	start := repair.RestartStep{flow.CheckpointConnectorClass}
