@@ -48,6 +48,9 @@ func mayEndWithSourceFix(_, effect *candidate) bool {
 	if f == nil {
 		return true
 	}
+	if slug := effect.finding.Slug; slug == slugs.CheckpointConnectorMissing || slug == slugs.CheckpointsDisabled {
+		return false // a mistake in the configuration outlasts any restart
+	}
 	isSourceHalted := activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != ""
 	isCheckpointHalted := activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != ""
 	isCheckpointDown := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != ""
@@ -154,9 +157,10 @@ func isCauseAnError(cause, _ *candidate) bool { return cause.finding.Severity ==
 // failedOnRejection reports whether a source task failed because a record was rejected. If the task states are unknown, the log decides.
 func failedOnRejection(cause, effect *candidate) bool {
 	tasks := cause.subject.Flow.Tasks.ValueOr(nil)
-	return len(tasks) == 0 && effect.finding.Slug != slugs.MM2NotRunning || slices.ContainsFunc(tasks, func(t snapshot.TaskStatus) bool {
+	isRejection := func(t snapshot.TaskStatus) bool {
 		return t.Connector == flow.SourceConnectorClass && mm2.RejectionIn(t.Trace) != mm2.NotRejected
-	})
+	}
+	return effect.finding.Slug != slugs.MM2NotRunning && (len(tasks) == 0 || slices.ContainsFunc(tasks, isRejection))
 }
 
 func isEffectOnlyInfo(_, effect *candidate) bool { return effect.finding.Severity == finding.Info }

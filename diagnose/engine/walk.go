@@ -154,7 +154,8 @@ func codeOfUnmet(r walk.Result) finding.Code {
 func (e *engine) proposeFailedStep(lead *candidate, failed steps.ID, cause walk.Results) {
 	lead.isUnmetNeed = len(cause) > 0
 	stop := walk.Of(lead.subject.Flow).Stop()
-	lead.stopsFirstStep = failed <= steps.WriteSyncs || stop == nil || stop.ID > steps.WriteSyncs
+	isFirst := failed <= steps.WriteSyncs || stop == nil || stop.ID > steps.WriteSyncs
+	lead.stopsFirstStep = isFirst && lead.finding.Subject.Group == "" // the other groups do not wait for one
 	isHeldUp := heldUpBy(failed, cause)
 	for _, c := range e.candidates {
 		if c == lead || c.cause != nil || c.subject.Flow != lead.subject.Flow || !isHeldUp(c) {

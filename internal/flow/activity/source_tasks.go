@@ -34,10 +34,12 @@ func HasOutlivedFailedTasks(row flow.GroupPartition) bool {
 	if !status.IsSourceDown || status.SourceAtRest != "" || status.IsProcessMissing() || row.Part < 0 {
 		return false
 	}
-	var failedAt int64
+	failedAt, hasOtherTask := int64(0), false
 	for _, t := range f.Tasks.OrZero() {
 		switch {
-		case t.Connector != flow.SourceConnectorClass || t.State == snapshot.Running:
+		case t.Connector != flow.SourceConnectorClass:
+		case t.State == snapshot.Running:
+			hasOtherTask = hasOtherTask || t.Task >= 0
 		case t.State != snapshot.Failed || t.Task < 0 || t.Time == 0:
 			return false
 		default:
@@ -45,5 +47,5 @@ func HasOutlivedFailedTasks(row flow.GroupPartition) bool {
 		}
 	}
 	syncs := row.SyncSummary().OrZero()
-	return failedAt > 0 && syncs != nil && syncs.Newest.Time > failedAt+flow.DeadlineMarginMs
+	return hasOtherTask && failedAt > 0 && syncs != nil && syncs.Newest.Time > failedAt+flow.DeadlineMarginMs
 }

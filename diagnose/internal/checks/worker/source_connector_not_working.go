@@ -22,8 +22,9 @@ var sourceConnector = check.Check{
 	SkipReason: LivenessUnknownReason,
 }.OnFlow(findStoppedReplication)
 
-// findStoppedReplication reports a source connector that is down, or a MirrorMaker 2 that is not running at all. The
-// latter needs its own test, because a process that dies leaves RUNNING in the status topic.
+var process = check.Check{Code: codes.SourceConnectorNotWorking}.OnFlow(findStoppedProcess)
+
+// findStoppedReplication reports a flow that is stopped on purpose, or a source connector that is down.
 func findStoppedReplication(f *flow.Flow) check.Problem {
 	switch d := residence.DepartureOf(f); {
 	case d.Stop == residence.Retired:
@@ -34,8 +35,13 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 	if why := activity.ConnectorDownReason(f, flow.SourceConnectorClass); why != "" {
 		return stoppedSourceConnector{flow: activity.DownConnector(f, flow.SourceConnectorClass), why: why}
 	}
+	return nil
+}
+
+// findStoppedProcess reports a MirrorMaker 2 that is not running at all. Its tasks keep their last state in the status topic.
+func findStoppedProcess(f *flow.Flow) check.Problem {
 	switch liveness, why := activity.StatusOf(f).Process, activity.StatusOf(f).Evidence; {
-	case liveness < activity.LivenessLeft:
+	case liveness < activity.LivenessLeft, residence.DepartureOf(f).ExplainsStop():
 		return nil
 	case residence.MayHaveLostSource(f):
 		return stoppedWithSource{flow: f, why: why}

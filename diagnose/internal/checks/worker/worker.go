@@ -19,7 +19,7 @@ var Checks = []check.Check{
 
 // HealthChecks detect a stopped source connector, undecodable internal records and unsupported group IDs.
 var HealthChecks = []check.Check{
-	syncsUnreadable, sourceConnector, checkpointsUnreadable, groupIDNotAssignable,
+	syncsUnreadable, sourceConnector, process, checkpointsUnreadable, groupIDNotAssignable,
 }
 
 // wasRequested reports whether mm2doctor tried to read the value, successfully or not.
