@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
@@ -32,8 +33,7 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 	if !row.ActiveOnTarget() || residence.HasMoved(row) {
 		return nil
 	}
-	shouldBeSynced := row.Flow.IsGroupOffsetSyncOn() != tristate.No || offsetbounds.HasFreshState(row.Flow)
-	p := membersOnTarget{row: row, runsOnBoth: residence.HasMembersOnBoth(row) && (shouldBeSynced || hasReadAhead(row))}
+	p := membersOnTarget{row: row, runsOnBoth: residence.HasMembersOnBoth(row) && (shouldBeSynced(row) || hasReadAhead(row))}
 	wanted, hasWanted := offsetMM2WouldCommit(row)
 	offset, hasOffset := row.TargetOffset().Value()
 	switch f := row.Flow; {
@@ -44,6 +44,13 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 		p.blocked = &wanted
 	}
 	return p
+}
+
+// shouldBeSynced also holds while offset sync is off by mistake, since the members would block it as soon as it is on.
+func shouldBeSynced(row flow.GroupPartition) bool {
+	f := row.Flow
+	isMeantToBeOn := residence.JudgesOffsets(f) && f.ReverseFlow() == nil && !f.Ignores(slugs.GroupOffsetSyncDisabled, row.Group, "")
+	return f.IsGroupOffsetSyncOn() != tristate.No || offsetbounds.HasFreshState(f) || isMeantToBeOn
 }
 
 func hasReadAhead(row flow.GroupPartition) bool { return outcome.Predict(row).HasReadAhead }
@@ -98,9 +105,12 @@ func (p membersOnTarget) Finding() *finding.Finding {
 	case p.runsOnBoth:
 		fd.Severity = finding.Warning
 		fd.Cause += fmt.Sprintf(", as when a test consumer uses its ID, and also consumes %s on %s", row.Topic, f.Source)
-		if f.IsGroupOffsetSyncOn() == tristate.No && hasReadAhead(row) { // there is no sync that the members could block
+		switch isOff := f.IsGroupOffsetSyncOn() == tristate.No; {
+		case isOff && hasReadAhead(row):
 			fd.Title = "A consumer on {target} has read ahead in {group}"
-		} else {
+		case isOff:
+			fd.Cause += ". The broker accepts no other commits for it meanwhile"
+		default:
 			fd.Cause += ". The broker rejects MirrorMaker 2's commits meanwhile"
 		}
 		fd.Consequence = fmt.Sprintf("The group's offsets on %s do not follow those on %s. A failover skips whatever "+
