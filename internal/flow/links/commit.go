@@ -38,7 +38,7 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 	_, isStartKnown := f.LastCheckpointTaskStartTime()
 	_, wasRemoved := RemovalOf(row) // since 3.4.1, a task may not commit an unchanged checkpoint again (KAFKA-12468)
 	isUndisturbed := isStartKnown && touched.Known() && !wasRemoved
-	isExcused := AwaitsFirstCommit(f) || touched.Known() && !IsCommitDueSince(f, touched.OrZero())
+	isExcused := AwaitsFirstCommit(f) || hasJustReachedLoadedSync(row) || touched.Known() && !IsCommitDueSince(f, touched.OrZero())
 	switch {
 	case IsLeftToRest(row):
 		return Link{State: Off}

@@ -68,6 +68,20 @@ func IsLeftToRest(row flow.GroupPartition) bool {
 	return isOfEarlierTask && mayLoseSyncsAtRestart(f) && (IsCheckpointForgotten(row) || offsetbounds.HasPassedCheckpoint(row))
 }
 
+// hasJustReachedLoadedSync reports whether a new checkpoint may be the first that such a task holds. The wait for its commit began
+// with it, however long the earlier ones have waited.
+func hasJustReachedLoadedSync(row flow.GroupPartition) bool {
+	f, commit, syncs := row.Flow, row.SourceOffset().OrZero(), row.SyncSummary().OrZero()
+	start, isStartKnown := f.LastCheckpointTaskStartTime()
+	isNew := msSince(f, row.CheckpointTime()) <= commitDeadlineMs(f)
+	if !isStartKnown || !isNew || syncs == nil || !mayLoseSyncsAtRestart(f) || UncommittedSince(row) >= start {
+		return false
+	}
+	loaded, _ := LoadedSync(row)
+	consumedSince, lag := commit-loaded.Upstream, syncs.Newest.Upstream-commit
+	return consumedSince < lag
+}
+
 // commitsOnlyLastRound holds up to 3.4.0, where each round replaces all checkpoints in the task's memory (KAFKA-12468).
 func commitsOnlyLastRound(f *flow.Flow) bool {
 	return f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
