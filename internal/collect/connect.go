@@ -225,7 +225,9 @@ func connectionHint(err error) string {
 		return "set the CA certificate in a client properties file (ssl.truststore.location=FILE) and pass the file with --connect-config"
 	case strings.Contains(text, "tls: certificate required"), strings.Contains(text, "tls: bad certificate"):
 		return "the worker requires a client certificate: set ssl.keystore.location=FILE and ssl.keystore.password in the --connect-config file"
-	case strings.Contains(text, "malformed HTTP response"), strings.Contains(text, "connection reset by peer"):
+	case strings.Contains(text, "connection reset by peer"):
+		return "check that the worker is running; if the port uses TLS, use https://HOST:8443"
+	case strings.Contains(text, "malformed HTTP response"):
 		return "if the port uses TLS, use https://HOST:8443"
 	case strings.Contains(text, "does not look like a TLS handshake"), strings.Contains(text, "server gave HTTP response to HTTPS client"):
 		return "the port does not use TLS: use http://HOST:8083"
