@@ -45,6 +45,11 @@ func Of(r *finding.Report) *Answer {
 	} else if len(a.Causes) > 0 && !r.Summary.IsOnlyPending {
 		a.Lead = a.Causes[0]
 	}
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.IsAwaited && f.Severity == finding.Info && (a.Lead != nil || a.Stop != nil) {
+			a.Causes = append(a.Causes, f)
+		}
+	}
 	return a
 }
 
@@ -94,7 +99,8 @@ func (a *Answer) IsPending(r *finding.Report) bool {
 // under way. A standing warning of duplicates must not hide them, since they are why a failover has to wait.
 func (a *Answer) IsOnlyPending(isConfirmed bool) bool {
 	isWorse := func(row Row) bool {
-		costsOnlyDuplicates := row.State == Degraded && row.Harm == HasExcessDuplicates && !row.isAtRisk
+		waitsBesideWarning := row.Harm == IsWaiting && row.Finding != nil && row.Finding.IsBackground
+		costsOnlyDuplicates := row.State == Degraded && (row.Harm == HasExcessDuplicates && !row.isAtRisk || waitsBesideWarning)
 		return row.State != Pending && !costsOnlyDuplicates && (row.isAtRisk || row.State != OK && row.State != Neutral)
 	}
 	isPending := func(row Row) bool { return row.State == Pending }

@@ -218,7 +218,7 @@ func TestGroupsWithDifferentMarksHaveDifferentRows(t *testing.T) {
 	for _, row := range Of(r).Rows {
 		got = append(got, fmt.Sprint(row.Groups, row.State))
 	}
-	if want := []string{"[frozen]degraded", "[waiting]pending", "[fine]ok"}; !slices.Equal(got, want) {
+	if want := []string{"[waiting]pending", "[frozen]degraded", "[fine]ok"}; !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
 }

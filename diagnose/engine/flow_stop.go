@@ -114,7 +114,8 @@ func groupsAtHome(rows []assessedPartition, known *candidate) map[string]bool {
 	return groups
 }
 
-// coverGroupsByStops leaves each outcome as it is, since that is about a failover now. A group keeps a finding of its own.
+// coverGroupsByStops leaves each outcome as it is, since that is about a failover now. A group keeps a finding of its own, unless
+// that is only about duplicates.
 func (e *engine) coverGroupsByStops(groups []finding.GroupOutcome) {
 	for i := range groups {
 		g, stop := &groups[i], e.stops[groups[i].Flow]
@@ -122,6 +123,9 @@ func (e *engine) coverGroupsByStops(groups []finding.GroupOutcome) {
 			continue
 		}
 		if stop.known != nil {
+			if g.Code == codes.TooManyDuplicates.String() {
+				g.Code = ""
+			}
 			g.IsStopped, g.IsOnlyStopped = true, g.Code == ""
 			g.Code = cmp.Or(g.Code, stop.known.finding.CodeText)
 		}

@@ -151,7 +151,7 @@ func (e *engine) merge(rs []*candidate) *reported {
 	if merger, isMerger := first.problem.(check.EvidenceMerger); isMerger && len(rs) > 1 {
 		f.Observed = merger.MergedEvidence(x)
 	}
-	if first.problem != nil && f.Kind != check.KindHarmless {
+	if first.problem != nil && (f.Kind != check.KindHarmless || f.IsAwaited) {
 		out.ownFixes = first.problem.Fixes(x)
 	}
 	return out

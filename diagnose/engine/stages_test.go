@@ -521,7 +521,7 @@ func TestLeaderlessPartition(t *testing.T) {
 // is then listed as not checked, but a working stage stays healthy.
 func TestIncompleteTopicList(t *testing.T) {
 	for code, verdict := range map[snapshot.ReasonCode]finding.Verdict{"incomplete": finding.VerdictHealthy, "denied": finding.VerdictUnknown} {
-		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-107/near.json")
+		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-302/near.json")
 		s.Flows[0].OtherSyncsTopics = snapshot.UnknownFact[[]snapshot.TopicLocation](&snapshot.UnknownReason{Code: code, Cluster: "a", API: "Metadata", Why: "no"})
 		r, _ := Run(s, Options{})
 		open := slices.ContainsFunc(r.NotChecked, func(n finding.NotChecked) bool { return n.Check == "MM2D-107" })

@@ -126,6 +126,8 @@ type Finding struct {
 	// ComesFirst is set if the other findings follow from this one, or their fixes must wait for it.
 	ComesFirst bool `json:"-"`
 
+	// IsAwaited marks an info about work for which groups wait. Beside another cause, it has its own.
+	IsAwaited bool `json:"-"`
 	// IsBackground marks a warning that is not known to harm any group, such as one about a setting or a past event.
 	IsBackground bool `json:"-"`
 	// Title replaces the title of the code in the headline, where the finding knows more than that title says. It may

@@ -81,9 +81,9 @@ func (p partitionCounts) Finding() *finding.Finding {
 	case missing < 0:
 		fd.Cause = "the target topic has more partitions than the source topic; the extra partitions stay empty"
 	case p.overdue == nil:
-		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic; MirrorMaker 2 adds partitions at "+
-			"its next topic refresh (%d s)%s",
-			finding.CountWithNoun(missing, "partition"), topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
+		fd.IsAwaited = len(f.GroupsOnPartition(row.Topic, int32(p.onTarget))) > 0
+		fd.Cause = fmt.Sprintf("partition %d of %s does not exist on %s yet; MirrorMaker 2 adds partitions at its next topic refresh (%d s)%s",
+			p.onTarget, row.TargetTopicName, f.Target, topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
 	default:
 		age := finding.FormatAge(f.Model.SnapshotEndMs - p.overdue.FirstRecordTime.OrZero())
 		fd.Severity, fd.Kind = finding.Error, ""
@@ -103,6 +103,9 @@ func (p partitionCounts) Fixes(m check.MergedFinding) []repair.Fix {
 	f, words := m.Flow, repair.DeploymentPhrasesFor(m.Flow)
 	if p.onSource > p.onTarget && isTopicRefreshOff(f) {
 		return enableTopicRefreshFix(f)
+	}
+	if p.onSource > p.onTarget && p.overdue == nil {
+		return repair.KafkaFix("Wait for that refresh, and do not fail over yet.", f.TopicDiscoveryDeadlineMs()+repair.NextCommitWaitMs(f))
 	}
 	text := fmt.Sprintf("Check %s for errors about this topic. One possible cause is a missing Alter ACL on the "+
 		"target topic. Correct the error or add the partitions manually, then restart %s.", words.LogLocation,
