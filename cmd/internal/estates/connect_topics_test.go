@@ -11,6 +11,7 @@ func TestTwoAddressesShowTheCauseOnConnect(t *testing.T) {
 	for cause, wanted := range map[string][]string{
 		"the checkpoint connector is paused":  {"BROKEN", "MM2D-208", `"${CONNECT_URL:?likely http://127.0.0.1:`, "/connectors/mm2-checkpoint/resume"},
 		"the checkpoint connector is missing": {"BROKEN", "MM2D-208", "connect-configs on b has a source connector"},
+		"groups.exclude gains a group":        {"BROKEN", "MM2D-203", "set in the connector mm2-checkpoint"},
 		"MirrorMaker 2 is killed":             {"BROKEN", "MM2D-112", "have left their group on b", "Start MirrorMaker 2's workers again"},
 	} {
 		t.Run(cause, func(t *testing.T) {

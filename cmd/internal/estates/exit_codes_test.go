@@ -43,6 +43,7 @@ func TestOffsetThatIsNotRenewedIsNeverExitCode0(t *testing.T) {
 			s := flows.DrawWith(nil, 1)
 			s.Release, s.OnConnect, s.Apps = "3.9.1", c.input != flows.File, []flows.App{c.app, bystander}
 			s.SyncsFirst = false // so that no commit is pending when the cause is planted, which would show it sooner
+			s.HidesWorkerTopics = c.input == flows.TwoAddresses
 			s.Plantings = []flows.Planting{{Cause: flows.CauseNamed(c.cause), At: s.WarmUp, App: c.app}}
 			if c.isRestarted {
 				s.Incidents = []flows.Incident{{At: s.PlantedAt() + c.delay - time.Minute}}
