@@ -125,7 +125,17 @@ const maxPlainCommands = 4
 func isShownAsScript(x *finding.Fix) bool {
 	commands := slices.DeleteFunc(slices.Clone(x.Steps), func(st finding.FixStep) bool { return st.Command == "" })
 	isTooLong := func(st finding.FixStep) bool { return len(st.PlainCommand()) > longText }
-	return x.NeedsScript() || slices.ContainsFunc(commands, isTooLong) || len(commands) > maxPlainCommands || len(x.Steps) > maxListedSteps
+	hasLongList := len(x.OnlyIf) == 0 && slices.ContainsFunc(commands, namesManyGroups) // a script is not written for an alternative
+	return x.NeedsScript() || hasLongList || slices.ContainsFunc(commands, isTooLong) || len(commands) > maxPlainCommands || len(x.Steps) > maxListedSteps
+}
+
+// maxNamedGroups is the number of groups that a command can name, and still be read.
+const maxNamedGroups = 6
+
+// namesManyGroups is true of a step whose title counts its groups. The script has the command that names them all.
+func namesManyGroups(st finding.FixStep) bool {
+	leavesOffsets := func(e gate.Effect) bool { return e.Action != gate.Set && e.Action != gate.Rewind }
+	return st.SetsExactOffsets && len(slices.DeleteFunc(slices.Clone(st.Effects), leavesOffsets)) > maxNamedGroups
 }
 
 // verification says how to see that all fixes have worked.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 func TestEachBlockHasOneCommand(t *testing.T) {
@@ -29,6 +30,15 @@ plan --apply
 `
 	if got := p.String(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestCommandForManyGroupsIsLeftToTheScript(t *testing.T) {
+	for groups, want := range map[string]bool{"a b c d e f": false, "a b c d e f g": true} {
+		step := finding.FixStep{Command: "mm2doctor translate", SetsExactOffsets: true, Effects: gate.OnGroups(gate.Set, "b", strings.Fields(groups)...)}
+		if got := isShownAsScript(&finding.Fix{Steps: []finding.FixStep{step}}); got != want {
+			t.Errorf("%s: %t", groups, got)
+		}
 	}
 }
 

@@ -71,6 +71,21 @@ func (p apparentMoves) Fixes(check.MergedFinding) []repair.Fix {
 	return []repair.Fix{question}
 }
 
+// endTestFix stops the consumers that groups have on the target, and rewinds the groups there. The caller adds the text. It reports
+// false if there is no offset to set, if the rewind would not last, or if production may have left the source.
+func endTestFix(f *flow.Flow, groups []string) (repair.Fix, bool) {
+	fix := repair.Fix{Mode: mm2.ModeKafka}
+	var rows []flow.GroupPartition
+	for _, group := range groups {
+		if rows = append(rows, f.PartitionsOfGroup(group)...); f.Dst.GroupHasMembers(group) {
+			fix.Steps = append(fix.Steps, stopMembersStep(f, group))
+		}
+	}
+	rewind := repair.RewindAfterStopSteps(f, rows)
+	fix.Steps = append(fix.Steps, rewind...)
+	return fix, len(rewind) > 0 && !repair.MayRevertRewind(rows) && !residence.MayBeLeft(f) && !residence.IsTwoWay(f)
+}
+
 // maxNamedHomes is the number of groups above which a pattern for all of them is easier to read than their names.
 const maxNamedHomes = 3
 

@@ -53,30 +53,23 @@ func (p groupAway) Finding() *finding.Finding {
 }
 
 func (p groupAway) Fixes(check.MergedFinding) []repair.Fix {
-	f := p.flow
-	isDeclaredOnSource := p.residence.Assigned.Home == residence.OnSource && p.residence.Assigned.By == residence.Declaration
-	if end, canEnd := endTestFix(f, []string{p.group}); canEnd && isDeclaredOnSource {
-		end.Parts.Alternative = fmt.Sprintf("If it lives on %s now, leave it as it is, and correct homes: in .mm2doctor.yaml.", f.Target)
-		end.Text = fmt.Sprintf("When the drill or test is over, stop its consumers on %s, and rewind it there: MirrorMaker 2 never lowers "+
-			"an offset. %s", f.Target, end.Parts.Alternative)
-		return []repair.Fix{end}
+	f, assigned := p.flow, p.residence.Assigned
+	isDeclaredOnSource := assigned.Home == residence.OnSource && assigned.By == residence.Declaration
+	runsOnlyOnTarget := f.Dst.GroupHasMembers(p.group) && !p.residence.Runs.Includes(residence.OnSource)
+	if isDeclaredOnSource && runsOnlyOnTarget && !residence.MayBeLeft(f) && !residence.IsTwoWay(f) {
+		ifMoved := fmt.Sprintf("If it lives on %s now, leave it as it is, and correct homes: in .mm2doctor.yaml.", f.Target)
+		return []repair.Fix{{
+			Mode:  mm2.ModeKafka,
+			Text:  fmt.Sprintf("When the drill or test is over, stop its consumers on %s, and diagnose again. %s", f.Target, ifMoved),
+			Steps: []repair.Step{stopMembersStep(f, p.group)},
+			Parts: finding.FixTextParts{Alternative: ifMoved},
+		}}
 	}
 	fix := repair.SettleHomeFix(f, p.group)
 	fix.Text += " If this is a drill, diagnose again when it has ended."
 	return []repair.Fix{fix}
 }
 
-// endTestFix stops the consumers that groups have on the target, and rewinds the groups there. The caller adds the text. It reports
-// false if there is no offset to set, if the rewind would not last, or if production may have left the source.
-func endTestFix(f *flow.Flow, groups []string) (repair.Fix, bool) {
-	fix := repair.Fix{Mode: mm2.ModeKafka}
-	var rows []flow.GroupPartition
-	for _, group := range groups {
-		if rows = append(rows, f.PartitionsOfGroup(group)...); f.Dst.GroupHasMembers(group) {
-			fix.Steps = append(fix.Steps, stopConsumersStep(f, group, ": "+memberList(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())))
-		}
-	}
-	rewind := repair.RewindAfterStopSteps(f, rows)
-	fix.Steps = append(fix.Steps, rewind...)
-	return fix, len(rewind) > 0 && !repair.MayRevertRewind(rows) && !residence.MayBeLeft(f) && !residence.IsTwoWay(f)
+func stopMembersStep(f *flow.Flow, group string) repair.Step {
+	return stopConsumersStep(f, group, ": "+memberList(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero()))
 }
