@@ -78,7 +78,7 @@ func endTestFix(f *flow.Flow, groups []string) (repair.Fix, bool) {
 	var rows []flow.GroupPartition
 	for _, group := range groups {
 		if rows = append(rows, f.PartitionsOfGroup(group)...); f.Dst.GroupHasMembers(group) {
-			fix.Steps = append(fix.Steps, stopMembersStep(f, group))
+			fix.Steps = append(fix.Steps, stopConsumersStep(f, group, ": "+listMembersOnTarget(f, group)))
 		}
 	}
 	rewind := repair.RewindAfterStopSteps(f, rows)

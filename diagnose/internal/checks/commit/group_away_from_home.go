@@ -61,7 +61,7 @@ func (p groupAway) Fixes(check.MergedFinding) []repair.Fix {
 		return []repair.Fix{{
 			Mode:  mm2.ModeKafka,
 			Text:  fmt.Sprintf("When the drill or test is over, stop its consumers on %s, and diagnose again. %s", f.Target, ifMoved),
-			Steps: []repair.Step{stopMembersStep(f, p.group)},
+			Steps: []repair.Step{stopConsumersStep(f, p.group, ": "+listMembersOnTarget(f, p.group))},
 			Parts: finding.FixTextParts{Alternative: ifMoved},
 		}}
 	}
@@ -70,6 +70,6 @@ func (p groupAway) Fixes(check.MergedFinding) []repair.Fix {
 	return []repair.Fix{fix}
 }
 
-func stopMembersStep(f *flow.Flow, group string) repair.Step {
-	return stopConsumersStep(f, group, ": "+memberList(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero()))
+func listMembersOnTarget(f *flow.Flow, group string) string {
+	return memberList(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())
 }
