@@ -108,7 +108,10 @@ func (x Remedy) mustWaitFor(earlier Remedy) bool {
 
 // decidesOtherFixes is true for an unreachable cluster, a loop, and the question which cluster is production.
 func (x Remedy) decidesOtherFixes() bool {
-	comesFirst := func(f *finding.Finding) bool { return f.ComesFirst || f.IsAboutConnection() }
+	comesFirst := func(f *finding.Finding) bool {
+		isDenialOfGroup := f.Code == codes.ACLMissing && f.Subject.Group != "" // no other fault follows from that
+		return f.ComesFirst && !isDenialOfGroup || f.IsAboutConnection()
+	}
 	return slices.ContainsFunc(x.Causes, comesFirst) || x.Fix != nil && slices.ContainsFunc(x.Fix.OnlyIf, gate.Condition.IsAboutProduction)
 }
 

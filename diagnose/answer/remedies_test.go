@@ -45,6 +45,9 @@ func TestWhichFixesAreGivenNow(t *testing.T) {
 		"nothing beside a loop": {finding.Report{Findings: findings{excluded, with(onTarget, func(f *finding.Finding) {
 			f.ComesFirst = true
 		})}}, "stop[302] later[203]"},
+		"others beside the missing ACL of a group": {finding.Report{Findings: findings{excluded, with(onTarget, func(f *finding.Finding) {
+			f.Code, f.ComesFirst = codes.ACLMissing, true
+		})}}, "stop[602] edit[203] later[]"},
 		"nothing after the question of production": {finding.Report{Findings: findings{with(fixable(paused.Code, "", "ask"), func(f *finding.Finding) {
 			f.Fixes[0].OnlyIf = gate.Conditions{gate.ProductionStillOn("a")}
 		}), excluded}}, "ask[208] later[203]"},
