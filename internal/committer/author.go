@@ -14,6 +14,8 @@ const (
 
 	Consumer = Member | Standalone
 	Tool     = OwnTool | OtherTool
+	// EpochWriter has all that commit a leader epoch (KIP-320). A commit is known to be theirs if it has one.
+	EpochWriter = Consumer | OwnTool
 )
 
 // Is reports whether the evidence leaves no other author.
@@ -36,6 +38,8 @@ type Commit struct {
 	FollowsOwnWrite bool
 	// FitsTranslation is set if the offset is known not to exceed the translation of the group's source offset.
 	FitsTranslation bool
+	// HasRisen is set if the offset is higher than in an earlier snapshot.
+	HasRisen bool
 }
 
 // Membership describes the group on the cluster that has the commit.
@@ -92,6 +96,13 @@ func AuthorOf(c Commit) Author {
 		authors |= Member
 	}
 	return authors
+}
+
+// SuggestsTool reports whether a tool may have set an offset in a flow whose group offset sync is off. That may have been on
+// before, so it takes an offset that no checkpoint explains, or one that has just risen.
+func SuggestsTool(c Commit) bool {
+	isExplained := slices.ContainsFunc(c.Sync.Checkpoints, func(checkpoint int64) bool { return c.Offset <= checkpoint })
+	return (c.HasRisen || c.Offset >= 0 && !isExplained) && !AuthorOf(c).Is(Consumer)
 }
 
 // mayHaveCommitted takes into account that earlier, lower checkpoints have been replaced.

@@ -20,7 +20,7 @@ func mayBeUsedOnTarget(row flow.GroupPartition) bool {
 		return false
 	}
 	author := authorByClusters(row)
-	if author.Is(committer.Consumer | committer.OwnTool) {
+	if author.Is(committer.EpochWriter) {
 		return true
 	}
 	return isSignOfConsumer(author) && (author.MayBe(committer.Member) || mayBeOfStandalone(row) || isConsumedWithoutMembers(row))

@@ -29,11 +29,7 @@ func HasReturnedToSource(f *flow.Flow, group string) bool {
 	isNotFromSync := func(o snapshot.CommittedOffset) bool {
 		return isInReturnedTopic(o) && !mayHaveSynced(f.ReverseFlow(), group, o)
 	}
-	isPastCheckpoint := func(row flow.GroupPartition) bool {
-		checkpoint, hasCheckpoint := row.Checkpoint().Value()
-		return hasCheckpoint && row.SourceOffset().ValueOr(-1) > checkpoint.Upstream
-	}
-	return slices.ContainsFunc(offsets, isNotFromSync) || slices.ContainsFunc(f.SourceRowsOf(group), isPastCheckpoint)
+	return slices.ContainsFunc(offsets, isNotFromSync) || slices.ContainsFunc(f.SourceRowsOf(group), offsetbounds.HasPassedCheckpoint)
 }
 
 // mayHaveSynced reports whether a group's offset on the target may come from one of the flow's checkpoints.

@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
-	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -41,7 +40,7 @@ func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	_, _, _, isBehind := row.CompareTargetWithCheckpoint()
-	dependsOnSync := isBehind || awaitsFirstCheckpoint(row) || willFallBehind(row) && hasNoOtherWriter(row)
+	dependsOnSync := isBehind || awaitsFirstCheckpoint(row) || willFallBehind(row) && residence.HasNoOtherWriter(row)
 	// If a tool has set offsets, and false is written into the setting, the operator may well keep them current in that way.
 	if dependsOnSync || setting.Default && willFallBehind(row) {
 		return unsyncedOffset{row: row, setting: setting, dependsOnSync: dependsOnSync}
@@ -171,33 +170,7 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 
 // mayBeServedByAnother reports whether follow, or another writer, may advance the offset in MirrorMaker 2's place.
 func mayBeServedByAnother(row flow.GroupPartition) bool {
-	return offsetbounds.MayCatchUp(row) || links.HasCurrentOffset(row) && !hasNoOtherWriter(row)
-}
-
-// hasNoOtherWriter needs the group's state on both clusters, since its own consumers may be the ones that commit on the target.
-func hasNoOtherWriter(row flow.GroupPartition) bool {
-	f := row.Flow
-	isStateRead := func(c *flow.Cluster) bool {
-		g := flow.LookupGroup(c, row.Group)
-		return g.Absent() || g.OrZero().State.Known()
-	}
-	return isStateRead(f.Src) && isStateRead(f.Dst) && !hasOffsetsOfTool(f)
-}
-
-var toolOffsetsCache flow.Cache[bool]
-
-// hasOffsetsOfTool reports whether a tool, such as follow, may have set one of the offsets of a flow whose group offset sync is off.
-func hasOffsetsOfTool(f *flow.Flow) bool {
-	return toolOffsetsCache.PerFlow(f, func(f *flow.Flow) bool { return slices.ContainsFunc(f.GroupPartitions, mayBeOffsetOfTool) })
-}
-
-// mayBeOffsetOfTool needs an offset that no checkpoint explains, or one that has just risen.
-func mayBeOffsetOfTool(row flow.GroupPartition) bool {
-	offset := row.TargetOffset().ValueOr(-1)
-	previous, hasPrevious := row.InPreviousSnapshot()
-	hasRisen := hasPrevious && offset > previous.TargetOffset().ValueOr(offset)
-	isBeyondSync := offset > checkpointOffset(row) || hasRisen
-	return isBeyondSync && !residence.TargetAuthor(row).Is(committer.Consumer) || offsetbounds.IsTargetOffsetProved(row)
+	return offsetbounds.MayCatchUp(row) || links.HasCurrentOffset(row) && !residence.HasNoOtherWriter(row)
 }
 
 func oppositeFlowSyncs(f *flow.Flow) bool {

@@ -47,8 +47,9 @@ func hasFreshCommitWithoutMembers(row flow.GroupPartition) bool {
 	if !isFresh || f.Src.GroupHasRun(row.Group) || f.Dst.GroupHasRun(row.Group) || !row.KnownToPassCheckpointFilters() {
 		return false
 	}
-	mayBeTranslation := residence.TargetAuthor(row).MayBe(committer.MirrorMaker) || f.MayExtrapolate() || matchesOffsetSync(row, commit.Offset)
-	mayBeSynced := mayBeTranslation && commit.LeaderEpoch < 0
+	author := residence.TargetAuthor(row)
+	mayBeTranslation := author.MayBe(committer.MirrorMaker) || f.MayExtrapolate() || matchesOffsetSync(row, commit.Offset)
+	mayBeSynced := mayBeTranslation && !author.Is(committer.EpochWriter)
 	return !mayBeSynced && !offsetbounds.IsTargetOffsetProved(row) && !offsetbounds.IsTargetOffsetConfirmed(row)
 }
 
@@ -58,7 +59,7 @@ func isCommittedByConsumersOfBoth(row flow.GroupPartition) bool {
 	f := row.Flow
 	hasNewCheckpoint := f.Model.SnapshotStartMs-row.CheckpointTime() <= f.CheckpointDeadlineMs()
 	isLedBySource := hasNewCheckpoint && !isAheadOf(row, row.SourceOffset().ValueOr(-1)) && !residence.HasMoved(row)
-	return row.TargetCommit().OrZero().LeaderEpoch >= 0 && isLedBySource
+	return residence.TargetAuthor(row).Is(committer.EpochWriter) && isLedBySource
 }
 
 // wasJustOvertaken reports whether the target offset is safe now, but is past the source offset of a later checkpoint. One
