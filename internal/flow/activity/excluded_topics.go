@@ -3,6 +3,7 @@ package activity
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 )
 
 // CountStoppedByFilter counts the records of a partition that the flow used to replicate, and now leaves on the source
@@ -23,9 +24,7 @@ func CountStoppedByFilter(row flow.GroupPartition) *finding.CountRange {
 		return nil
 	}
 	// Beside compaction or transactions, offsets cannot prove a small lag. A group that goes on consuming shows that records come.
-	checkpoint, hasCheckpoint := row.Checkpoint().Value()
-	goesOnConsuming := hasCheckpoint && row.SourceOffset().OrZero() > checkpoint.Upstream && row.IsRunningOnSource()
-	if lag.Min > 0 || goesOnConsuming {
+	if lag.Min > 0 || offsetbounds.HasPassedCheckpoint(row) && row.IsRunningOnSource() {
 		return lag
 	}
 	return nil

@@ -62,7 +62,7 @@ func hasRunOnSinceLastRound(row flow.GroupPartition) bool {
 	f, committedAt := row.Flow, row.TargetCommit().OrZero().Time
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	isOfLastRound := hasCheckpoint && committedAt > 0 && committedAt <= checkpoint.Time+f.CheckpointDeadlineMs()
-	hasRunOn := f.Src.GroupHasMembers(row.Group) && row.SourceOffset().OrZero() > checkpoint.Upstream
+	hasRunOn := f.Src.GroupHasMembers(row.Group) && offsetbounds.HasPassedCheckpoint(row)
 	return isOfLastRound && hasRunOn && !offsetbounds.KeepsUp(row)
 }
 
