@@ -107,7 +107,13 @@ func refersToDeletedTargetTopic(row flow.GroupPartition) bool {
 
 func isBeforeFirstReplicatedRecord(row flow.GroupPartition) bool {
 	first, _, ok := replication.FirstReplicatedOffset(row)
-	return ok && row.SourceOffset().ValueOr(flow.UnboundedOffset) < first
+	return ok && row.SourceOffset().ValueOr(flow.UnboundedOffset) < first || isInGapOfRecreatedSource(row)
+}
+
+// isInGapOfRecreatedSource reports whether the group has begun anew in a recreated topic, which looks like a rewind.
+func isInGapOfRecreatedSource(row flow.GroupPartition) bool {
+	missing, _ := row.MissingAfterRecreation()
+	return missing != nil
 }
 
 // isCoordinatorLeaderless reports whether the group's __consumer_offsets partition has no leader on either of the clusters.

@@ -185,6 +185,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.GroupActiveOnBoth, nil},
 		{codes.GroupWrittenByTwoFlows, whenPartition(committedByOtherFlow)},
 		{codes.OffsetFromEarlierTopic, nil},
+		{codes.ReplicatedFromTheMiddle, whenPartition(isInGapOfRecreatedSource)},
 	},
 	codes.TargetBehindCheckpoint: {
 		{codes.SourceConnectorNotWorking, nil},
