@@ -84,6 +84,17 @@ func TestExcludedGroupWhoseLastCommitHasNoCheckpoint(t *testing.T) {
 	}
 }
 
+func TestRunningGroupIsLeftToPassTheGapOfARecreatedTopic(t *testing.T) {
+	app := flows.App{Group: "warehouse", Kind: flows.Running, Topics: []string{"orders"}, Lag: 4 * time.Minute}
+	s := flows.DrawWith(nil, 1)
+	s.Release, s.Apps = "3.9.1", []flows.App{app}
+	s.Plantings = []flows.Planting{{Cause: flows.CauseNamed("the source topic is recreated and refilled"), At: s.WarmUp, App: app}}
+	got := screenAt(t, s, s.PlantedAt()+time.Minute, s.OwnInput())
+	if got.verdict() != "BROKEN MM2D-113" || !shows(got.text, "Fix Let the group consume") {
+		t.Errorf("want only MM2D-113, and no step that deletes:\n%s", got.text)
+	}
+}
+
 // knownFalseExit0 has the seeds from 100001 to 101000 that have had a false exit code 0, and whether they still do.
 var knownFalseExit0 = map[uint64]bool{
 	100529: false, // records did not arrive, beside a warning of duplicates

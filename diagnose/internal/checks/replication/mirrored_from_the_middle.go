@@ -42,6 +42,9 @@ func findLateStart(row flow.GroupPartition) check.Problem {
 	if !ok || first-logStart <= 1 { // one offset may be a transaction marker
 		return nil
 	}
+	if findProvenRecreatedSource(row) != nil {
+		return nil // the oldest offset sync is of the earlier topic
+	}
 	setting, isLatest := startsAtLatest(row.SourceConnector())
 	if !isLatest && (row.SourceConnector().UsesReadCommitted() || isSourceCompacted(row).ValueOr(true)) {
 		return nil

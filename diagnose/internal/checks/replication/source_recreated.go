@@ -83,5 +83,13 @@ func (p recreatedSource) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.row.Group == "" {
 		return []repair.Fix{replicateAgain}
 	}
-	return append([]repair.Fix{replicateAgain}, consumeBeforeMovingFix(m.Flow)...)
+	// A group that is running passes the gap by itself, whereas replicating again costs all other groups their offset syncs.
+	consume := consumeBeforeMovingFix(m.Flow)
+	if len(check.RowsWhere(m.GroupPartitions(), flow.GroupPartition.IsRunningOnSource)) == len(m.GroupPartitions()) {
+		consume[0].Text += " They reach " + m.Flow.Target + " only if you replicate the topic again."
+		consume[0].WaitMs = repair.NextCommitWaitMs(m.Flow)
+		replicateAgain.Text = "Do the following only if " + m.Flow.Target + " needs these records. " + replicateAgain.Text
+		return append(consume, replicateAgain)
+	}
+	return append([]repair.Fix{replicateAgain}, consume...)
 }
