@@ -6,10 +6,8 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
-	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -47,7 +45,7 @@ func TestPrintedSettingsPassTheLinter(t *testing.T) {
 func lintProblems(s *snapshot.Snapshot) map[string]string {
 	out := map[string]string{}
 	for _, f := range lint.ToSnapshotFindings(lint.RunOnSnapshot(s.Flows, mm2.LowestApacheReleaseOf(s.MM2Version)), func(*finding.Finding) string { return "" }) {
-		if severityNamed(f.Severity) > finding.Info {
+		if f.Severity != finding.Info.String() {
 			out[f.Flow+" "+string(f.Slug)] = f.Cause
 		}
 	}
@@ -74,22 +72,4 @@ func applyFlowSettings(s *snapshot.Snapshot, fix finding.Fix) (changed bool) {
 		}
 	}
 	return changed
-}
-
-func TestFixThatWouldMakeALoopLosesItsSteps(t *testing.T) {
-	s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-301/bundle.json")
-	identity := func(topics string) snapshot.Fact[snapshot.ConnectorConfigs] {
-		settings := []snapshot.ConfigEntry{{Key: "replication.policy.class", Value: mm2.IdentityPolicyClass}, {Key: "topics", Value: topics}}
-		return snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: settings, Checkpoint: settings})
-	}
-	s.Flows[0].RunningConfig = identity("payments")
-	s.Flows = append(s.Flows, snapshot.Flow{Source: "b", Target: "a", Mode: "dedicated", RunningConfig: identity("orders")})
-	e := &engine{model: flow.NewModel(s)}
-	f := e.model.Flows[0]
-	for topics, loops := range map[string]bool{"payments, orders": true, "payments, refunds": false} {
-		fix := repair.RenderFixes(f, e.lintErrors, repair.MM2Fix("Include it.", 0, repair.SetConfigStep(f, "topics", topics)))[0]
-		if (len(fix.Steps) == 0) != loops || strings.Contains(fix.Text, "MM2D-407") != loops {
-			t.Errorf("topics = %s: %q with %d steps", topics, fix.Text, len(fix.Steps))
-		}
-	}
 }

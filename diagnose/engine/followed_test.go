@@ -70,7 +70,7 @@ func TestAStateFileConfirmsNoOffsetAboveItsOwn(t *testing.T) {
 func TestFollowGetsTimeForItsCommit(t *testing.T) {
 	s := followedGroup(t, 70)
 	saveOffset(s, 80)
-	if _, rechecks := Run(s.Snapshot, Options{}); len(rechecks) != 1 || rechecks[0].AfterMs != followRoundMs {
+	if _, rechecks := Run(s.Snapshot, Options{}); len(rechecks) != 1 || rechecks[0].AfterMs != 5000 {
 		t.Errorf("rechecks: %+v", rechecks)
 	}
 }

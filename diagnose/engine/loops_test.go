@@ -118,7 +118,8 @@ func TestLoopIsNotHiddenByADeniedRead(t *testing.T) {
 		t.Errorf("without Read: %+v", found)
 	}
 	s.Flows[0].MisplacedSyncsTopic = snapshot.UnknownFact[snapshot.TopicLocation](denied)
-	if got := strings.Join(unreadOptionalFacts(flow.NewModel(s)), ", "); !strings.Contains(got, "would show a loop") {
+	r, _ = Run(s, Options{})
+	if got := strings.Join(r.Summary.NotRead, ", "); !strings.Contains(got, "would show a loop") {
 		t.Errorf("without Describe, these are named as not read: %s", got)
 	}
 }

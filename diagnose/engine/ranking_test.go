@@ -46,7 +46,7 @@ func setRecurring(s *snapshot.Snapshot, messages ...snapshot.LogError) {
 	log := snapshot.LogSummary{LastTime: s.TakenAt}
 	for _, m := range messages {
 		m.Count, m.FirstSeen, m.LastSeen, m.LogEndTime = 9, s.TakenAt-4*flows.Minute, s.TakenAt, s.TakenAt
-		if !isBelowWarn(m) {
+		if !slices.Contains([]string{"INFO", "DEBUG", "TRACE"}, m.Level) {
 			log.Errors = append(log.Errors, m)
 			continue
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -40,7 +39,7 @@ func TestEveryFailedReadIsAccountedFor(t *testing.T) {
 		isShown := !slices.Equal(notReadWithout(snap, refs), whenAllIsKnown)
 		isListed := handledOtherwise[name] != ""
 		if !isShown && !isListed {
-			t.Errorf("nothing shows a failed read of snapshot.%s: add it to unreadOptionalFacts in unread_facts.go, "+
+			t.Errorf("nothing shows a failed read of snapshot.%s: add it to unreadOptionalFacts in report/unread_facts.go, "+
 				"or say in handledOtherwise what reports it", name)
 		}
 		if isShown && isListed {
@@ -59,7 +58,8 @@ func notReadWithout(snap *snapshot.Snapshot, facts []factRef) []string {
 		restore := fact.makeUnknown()
 		defer restore()
 	}
-	return unreadOptionalFacts(&flow.Model{Snap: snap})
+	r, _ := Run(snap, Options{})
+	return r.Summary.NotRead
 }
 
 // factsByField has keys such as "Topic.Config".

@@ -215,8 +215,8 @@ func TestPausedConnectorExplainsOnlyItsOwnTopics(t *testing.T) {
 		s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: flow.SourceConnectorClass, Name: name, Task: -1, State: "PAUSED"}})
 		r, _ := Run(s, Options{})
 		found := flows.FindingOf(r, "MM2D-112")
-		orders := flow.NewModel(s).Flows[0].ResolveGroupPartition("", "orders", 0)
-		if found == nil || found.Subject.Connector != name || concernsRow(found, orders) != hasOrders {
+		stopsOrders := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Group == "app-00" && g.IsStopped })
+		if found == nil || found.Subject.Connector != name || stopsOrders != hasOrders {
 			t.Errorf("%s is paused: %+v", name, found)
 		}
 	}

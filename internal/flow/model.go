@@ -79,8 +79,6 @@ type Flow struct {
 	SkippedGroups      []finding.SkippedGroups
 	GroupPatterns      []NamePattern // the values of --group
 	SelectedByFlag     struct{ Groups, Topics bool }
-	NotFound           bool                   // nothing in the snapshot shows that this flow exists
-	UnreadableStages   map[finding.Stage]bool // categories of checks in which unreadable data made mm2doctor skip a check
 	byPartition        map[kafka.TopicPartition][]GroupPartition
 	byGroup            map[string][]GroupPartition
 	wantedTopics       map[string]bool // see JudgeByRecords
@@ -144,10 +142,6 @@ func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 		topics:             map[string]*topicData{},
 		groups:             map[string]*groupData{},
 		assignedGroups:     map[string]bool{},
-		UnreadableStages:   map[finding.Stage]bool{},
-	}
-	if state := model.Snap.UnreadState(); state != nil && state.Exists {
-		fv.UnreadableStages[finding.StageAccuracy] = true // the file may know of harm that the clusters no longer show
 	}
 	if s, st := f.Syncs.Get(); st == snapshot.Known {
 		fv.syncsByPartition = make(map[kafka.TopicPartition]*snapshot.PartitionSyncs, len(s.Partitions))

@@ -30,9 +30,9 @@ var deliberateFaults = []fault{
 		"return 2*f.CheckpointRound().Ms() + DeadlineMarginMs", "return f.CheckpointRound().Ms() / 4",
 	},
 	{
-		"a cause marks groups that it does not harm", "diagnose/engine/rows.go",
+		"a cause marks groups that it does not harm", "diagnose/internal/causes/rows.go",
 		"own[k] = append(own[k], x)",
-		"for _, row := range f.GroupPartitions { k.group, k.topic, k.part = row.Group, row.Topic, row.Part; own[k] = append(own[k], x) }",
+		"for _, row := range f.GroupPartitions { k = check.KeyOfRow(row); own[k] = append(own[k], x) }",
 	},
 	{
 		"a fix changes the wrong connector", "diagnose/repair/step_config.go",

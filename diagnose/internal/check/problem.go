@@ -66,3 +66,15 @@ func ProblemsOfType[P Problem](m MergedFinding) (out []P) {
 	}
 	return out
 }
+
+// Prebuilt returns a Problem whose finding and fixes are already written.
+func Prebuilt(f *finding.Finding, fixes []repair.Fix) Problem { return prebuilt{f, fixes} }
+
+type prebuilt struct {
+	finding *finding.Finding
+	fixes   []repair.Fix
+}
+
+func (p prebuilt) Finding() *finding.Finding { return p.finding }
+
+func (p prebuilt) Fixes(MergedFinding) []repair.Fix { return p.fixes }

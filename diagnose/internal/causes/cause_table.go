@@ -1,0 +1,299 @@
+package causes
+
+import (
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// possibleCause is a finding code that can explain another finding. A finding with that code counts as the cause only
+// if it concerns the same group, topic and partition, or something that includes them.
+type possibleCause struct {
+	code finding.Code
+	when func(cause, effect *candidate) bool // a further condition, or nil
+}
+
+// causesOf maps a finding code to the findings that can cause it, beyond those that follow from the order of the links. The first
+// that was found, and whose condition holds, is taken as the cause. An entry for an earlier link narrows what that link explains.
+var causesOf = map[finding.Code][]possibleCause{
+	codes.FlowNotFound: {
+		{codes.PodNotRunning, isCauseAnError},
+	},
+	codes.OffsetSyncsMissing: {
+		{codes.ConfigNotInForce, topicNamingDiffers},
+		{codes.ACLMissing, isInternalTopicACL},
+	},
+	codes.LocationMismatch: {
+		{codes.OffsetSyncsWrongAlias, nil},
+	},
+	codes.NoSyncForPartition: {
+		{codes.RecordsRejected, mayGetSyncOnceReplicating},
+		{codes.SourceConnectorNotWorking, mayGetSyncOnceReplicating},
+		{codes.OffsetSyncsNotCompacted, wereSyncsDeleted},
+		{codes.InternalTopicFragile, isSyncsTopicBelowMinISR},
+		{codes.ConfigNotInForce, topicNamingDiffers},
+		{codes.ACLMissing, isNotGroupACL},
+	},
+	codes.OffsetSyncStale: {
+		{codes.ACLMissing, isInternalTopicACL},
+		{codes.InternalTopicFragile, isSyncsTopicBelowMinISR},
+	},
+	codes.OffsetSyncsNotCompacted: {
+		{codes.LocationMismatch, nil},
+	},
+	codes.OffsetSyncRewound: {
+		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+	},
+	codes.OffsetSyncsTwice: {
+		{codes.OffsetSyncsWrongAlias, nil},
+		{codes.LocationMismatch, nil},
+	},
+	codes.TopicNotReplicated: {
+		{codes.CheckpointTopicUnknown, nil},
+		{codes.ConfigNotInForce, topicNamingDiffers},
+		{codes.ACLMissing, isNotGroupACL},
+	},
+	codes.ReplicationStalled: {
+		{codes.ACLMissing, isNotGroupACL},
+	},
+	codes.SourceConnectorNotWorking: {
+		{codes.RecordsRejected, failedOnRejection},
+		{codes.PodNotRunning, nil},
+		{codes.ACLMissing, failedOnDenial},
+	},
+	codes.OffsetSyncsWrongAlias: {
+		{codes.FlowNotFound, nil},
+	},
+	codes.TargetLacksRecords: {
+		{codes.OffsetSyncRewound, whenPartition(syncs.IsSplitByPolicy)},
+		{codes.CheckpointsOnWrongCluster, nil},
+	},
+	codes.RecordsDropped: {
+		{codes.RecordsRejected, isNoPastGap},
+		{codes.ACLMissing, func(cause, effect *candidate) bool { return isNoPastGap(cause, effect) && isNotGroupACL(cause, effect) }},
+		{codes.OffsetSyncsShared, nil},
+		{codes.OffsetFromEarlierTopic, nil},
+		{codes.CheckpointsOnWrongCluster, nil},
+	},
+	codes.AbortedRecordsReplicated: {
+		{codes.ConfigNotInForce, isolationDiffers},
+	},
+	codes.PartitionInNoTask: {
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.ACLMissing, isInternalTopicACL},
+		{codes.ConfigNotInForce, topicSelectionDiffers},
+	},
+	codes.CheckpointsMissing: {
+		{codes.FlowNotFound, nil},
+		{codes.SourceConnectorNotWorking, nil},
+		{codes.OffsetSyncsDisabled, nil},
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.CheckpointTopicUnknown, nil},
+		{codes.ConfigNotInForce, topicNamingDiffers},
+		{codes.LocationMismatch, nil},
+		{codes.CheckpointConnectorNotWorking, nil},
+		{codes.ACLMissing, isInternalTopicACL},
+	},
+	codes.CheckpointsEmpty: {
+		{codes.ConfigNotInForce, topicNamingDiffers},
+		{codes.OffsetBeforeOldestSync, nil},
+		{codes.KnownBug, bugExplains},
+		{codes.ACLMissing, nil},
+	},
+	codes.GroupFilteredOut: {
+		{codes.FlowNotFound, nil},
+	},
+	codes.GroupTopicFilteredOut: {
+		{codes.TopicExcludedByDefault, nil},
+		{codes.FlowNotFound, nil},
+		{codes.ConfigNotInForce, topicSelectionDiffers},
+	},
+	codes.GroupNotYetDiscovered: {
+		{codes.SourceConnectorNotWorking, nil},
+		{codes.GroupIDNotAssignable, nil},
+		{codes.CheckpointConnectorNotWorking, nil},
+		{codes.CheckpointsMissing, nil},
+		{codes.ACLMissing, isGroupACL},
+		{codes.GroupCoordinatorUnavailable, nil},
+	},
+	codes.OffsetBeforeOldestSync: {
+		{codes.FlowNotFound, nil},
+		{codes.OffsetSyncsWrongAlias, nil},
+		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+		{codes.OffsetSyncsNotCompacted, wereNeededSyncsDeleted},
+		{codes.OffsetSyncsTwice, whenPartition(isBeforeOldestSync)},
+		{codes.OffsetSyncRewound, whenPartition(lostSyncsInRewind)},
+		{codes.ReplicatedFromTheMiddle, whenPartition(isBeforeFirstReplicatedRecord)},
+		{codes.CheckpointTopicUnknown, nil},
+		{codes.CheckpointTaskStorm, losesSyncsOnRestart},
+		{codes.OffsetSyncsUnreadable, nil},
+		{codes.LocationMismatch, nil},
+		{codes.GroupOffsetSyncDisabled, whenPartition(hasCheckpointButNoTargetOffset)},
+		{codes.OffsetFromEarlierTopic, nil},
+		{codes.ACLMissing, isInternalTopicACL},
+	},
+	codes.CheckpointBehind: {
+		{codes.OffsetSyncsUnreadable, nil},
+		{codes.CheckpointTaskStorm, nil},
+	},
+	codes.CheckpointConnectorNotWorking: {
+		{codes.PodNotRunning, nil},
+		{codes.FlowNotFound, nil},
+		{codes.SourceConnectorNotWorking, mayEndWithSourceFix},
+		{codes.OffsetSyncsDisabled, isConnectorMissing},
+		{codes.CheckpointTopicUnknown, nil},
+		{codes.ConfigNotInForce, isDisabledByRunningConfig},
+		{codes.ACLMissing, isInternalTopicACL},
+	},
+	codes.CheckpointOrphaned: {
+		{codes.GroupNotOnSource, nil},
+	},
+	codes.GroupWithoutCheckpoint: {
+		{codes.ConfigNotInForce, topicNamingDiffers},
+		{codes.OffsetBeforeOldestSync, nil},
+		{codes.KnownBug, bugExplains},
+		{codes.ACLMissing, nil},
+	},
+	codes.GroupNeverCommitted: {
+		{codes.FlowNotFound, nil},
+	},
+	codes.CheckpointForDeletedTopic: {
+		{codes.TopicNotReplicated, concernsOnlyCauseTopic},
+	},
+	codes.GroupOffsetSyncDisabled: {
+		{codes.ConfigNotInForce, whenSettingDiffers(mm2.KeySyncGroupOffsetsEnabled)},
+	},
+	codes.GroupActiveOnTarget: {
+		{codes.DrillUnderWay, isGroupInDrill},
+		{codes.MoveDisputed, isMoveOfGroupDisputed},
+		{codes.GroupOffsetSyncDisabled, isEffectOnlyInfo},
+		{codes.GroupTypeConflict, nil},
+		{codes.GroupActiveOnBoth, nil},
+		{codes.ReadsAnotherTopic, nil},
+	},
+	codes.TargetAheadOfCheckpoint: {
+		{codes.DrillUnderWay, isGroupInDrill},
+		{codes.MoveDisputed, isMoveOfGroupDisputed},
+		{codes.GroupHomeUnknown, nil},
+		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+		{codes.OffsetSyncRewound, whenPartition(refersToDeletedTargetTopic)},
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.OffsetCopiedUntranslated, nil},
+		{codes.SyncTooOldToExtrapolate, nil},
+		{codes.GroupActiveOnTarget, nil},
+		{codes.GroupActiveOnBoth, nil},
+		{codes.GroupWrittenByTwoFlows, whenPartition(committedByOtherFlow)},
+		{codes.OffsetFromEarlierTopic, nil},
+		{codes.ReplicatedFromTheMiddle, whenPartition(isInGapOfRecreatedSource)},
+	},
+	codes.TargetBehindCheckpoint: {
+		{codes.SourceConnectorNotWorking, nil},
+		{codes.PartitionLeaderless, isCoordinatorLeaderless},
+		{codes.InternalTopicFragile, isConsumerOffsetsBelowMinISR},
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.CheckpointTopicUnknown, nil},
+		{codes.StoreLoadFailed, nil},
+		{codes.ConfigNotInForce, topicNamingDiffers},
+		{codes.LocationMismatch, nil},
+		{codes.CheckpointConnectorNotWorking, nil},
+		{codes.CheckpointsEmpty, nil},
+		{codes.KnownBug, bugExplains},
+		{codes.GroupOffsetSyncDisabled, nil},
+		{codes.GroupActiveOnTarget, nil},
+		{codes.GroupTypeConflict, nil},
+		{codes.GroupActiveOnBoth, nil},
+		{codes.TargetOffsetNegative, nil},
+		{codes.CommitMetadataTooLarge, nil},
+		{codes.ReadsAnotherTopic, nil},
+		{codes.GroupOffsetCommitDenied, nil},
+		{codes.GroupCoordinatorUnavailable, nil},
+		{codes.OffsetBeforeOldestSync, whenPartition(hasForgottenCheckpoint)},
+	},
+	codes.TargetOffsetsExpired: {
+		{codes.OffsetBeforeOldestSync, nil},
+	},
+	codes.GroupActiveOnBoth: {
+		{codes.DrillUnderWay, isGroupInDrill},
+		{codes.MoveDisputed, isMoveOfGroupDisputed},
+		{codes.ReadsAnotherTopic, nil},
+	},
+	codes.TargetOffsetOutOfRange: {
+		{codes.TargetRetentionShorter, nil},
+		{codes.SourceConnectorNotWorking, whenPartition(needsOnlyNewerOffset)},
+		{codes.OffsetBeforeOldestSync, nil},
+		{codes.CheckpointConnectorNotWorking, whenPartition(needsOnlyNewerOffset)},
+		{codes.GroupOffsetSyncDisabled, whenPartition(needsOnlyNewerOffset)},
+		{codes.TargetBehindCheckpoint, whenPartition(needsOnlyNewerOffset)},
+	},
+	codes.BothFlowsSyncGroup: {
+		{codes.GroupActiveOnBoth, nil},
+	},
+	codes.TargetLeaderEpochWrong: {
+		{codes.NegativeLag, nil},
+	},
+	codes.TargetOffsetNegative: {
+		{codes.GroupOffsetSyncDisabled, nil},
+	},
+	codes.TargetRewoundEveryPass: {
+		{codes.GroupTypeConflict, nil},
+	},
+	codes.NegativeLag: {
+		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+		{codes.OffsetSyncRewound, whenPartition(refersToDeletedTargetTopic)},
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.OffsetCopiedUntranslated, nil},
+		{codes.SyncTooOldToExtrapolate, nil},
+		{codes.TargetAheadOfCheckpoint, nil},
+		{codes.OffsetFromEarlierTopic, nil},
+	},
+	codes.TooManyDuplicates: {
+		{codes.OffsetSyncStale, whenPartition(isPastNewestSync)},
+		{codes.OffsetFromEarlierTopic, nil},
+		{codes.OffsetBeforeOldestSync, nil},
+		{codes.GroupActiveOnTarget, nil},
+		{codes.GroupOffsetCommitDenied, nil},
+		{codes.LatencyBudget, nil},
+	},
+	codes.OffsetCopiedUntranslated: {
+		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.NoSyncForPartition, nil},
+		{codes.OffsetFromEarlierTopic, nil},
+	},
+	codes.WouldSkipRecords: {
+		{codes.DrillUnderWay, isGroupInDrill},
+		{codes.MoveDisputed, isMoveOfGroupDisputed},
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+		{codes.OffsetFromEarlierTopic, nil},
+		{codes.OffsetBeforeOldestSync, nil},
+		{codes.OffsetCopiedUntranslated, nil},
+		{codes.SyncTooOldToExtrapolate, nil},
+	},
+	codes.SyncTooOldToExtrapolate: {
+		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.OffsetCopiedUntranslated, nil},
+		{codes.OffsetFromEarlierTopic, nil},
+	},
+	codes.OffsetFromEarlierTopic: {
+		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+		{codes.OffsetSyncRewound, whenPartition(haveSyncsRewound)},
+		{codes.ConfigNotInForce, topicNamingDiffers},
+		{codes.CheckpointTopicUnknown, onlyAppearsRecreated},
+	},
+	codes.PartitionCountDiffers: {
+		{codes.CheckpointTopicUnknown, nil},
+	},
+	codes.ACLMissing: {
+		{codes.SameCluster, nil},
+	},
+	codes.TargetKeepsLess: {
+		{codes.RecordsRejected, isAboutAcceptedRecords},
+	},
+	codes.TroubleInLog: {
+		{codes.PodNotRunning, nil},
+	},
+}

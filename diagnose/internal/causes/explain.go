@@ -1,0 +1,175 @@
+package causes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/mm2log"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+)
+
+// This file writes the result of the ranking into a finding: the winner's cause, or else the best clues.
+
+// isOpen reports whether the finding's check does not know the cause, so that its fix is only a guess.
+func (r *reported) isOpen() bool {
+	asksForLog := len(r.ownFixes) > 0 && r.ownFixes[0].LogToSearch != ""
+	guesses := r.Code == codes.ReplicationLagging || r.Code == codes.GroupNotYetDiscovered || r.Slug == slugs.NoCheckpointTasks
+	return r.Severity > finding.Info && !r.first().isUnmetNeed && (asksForLog || guesses || symptomOfMessage[r.Kind] != 0)
+}
+
+// stuckConnector returns the class of the connector that does not do its job, or "" if it may be either.
+func (r *reported) stuckConnector() string {
+	if len(r.ownFixes) > 0 && r.ownFixes[0].LogToSearch != "" {
+		return r.ownFixes[0].LogToSearch
+	}
+	return jobOfSymptom[symptomCode(&r.Finding)].connector
+}
+
+// propose gathers the explanations of a finding from all sources.
+func (e *Explainer) propose(r *reported) []explanation {
+	proposed := slices.DeleteFunc(slices.Clone(r.first().explanations), func(x explanation) bool { return x.strength >= failedStep })
+	if r.flow() == nil || r.Severity == finding.Info || r.first().isUnmetNeed {
+		return proposed
+	}
+	s := symptomOf(r.merged...)
+	s.connector = r.stuckConnector()
+	var further []explanation
+	_, isSymptom := jobOfSymptom[r.Code]
+	if r.isOpen() || isSymptom && len(r.CausedBy) == 0 && r.first().logged == nil {
+		further = e.explanationsInLog(s)
+	}
+	if len(r.CausedBy) == 0 {
+		if isSymptom || r.Code == codes.TroubleInLog {
+			further = append(further, e.explanationsInSettings(s)...)
+		}
+		if r.Log != "" || len(further) > 0 || !mayJustBeStopped(s.flow) {
+			r.needs = needsOf(s)
+		}
+		further = append(further, explanationsInWalk(r.needs)...)
+	}
+	further = slices.Concat(further, explanationsInOtherGroups(s), e.explanationsInInfos(r))
+	if r.isOpen() {
+		return slices.Concat(proposed, further, explanationsInDrift(s), explanationsInQuotas(s), explanationsInBugs(s))
+	}
+	// The check has a cause of its own, so anything else is only a clue. The clues keep their order.
+	rank(further)
+	for _, x := range further {
+		if x.strength != recurringMessage && x.strength != unknownWarning {
+			x.strength, x.fit = min(x.strength, unknownError), 0
+			proposed = append(proposed, x)
+		}
+	}
+	return proposed
+}
+
+// explain ranks the explanations of a finding, and writes its cause and clues.
+func (e *Explainer) explain(r *reported) {
+	ranked := e.propose(r)
+	r.winner = rank(ranked)
+	if !r.winner.namesCause() {
+		r.Cause += r.IfUnexplained
+	} else if r.winner.text != "" {
+		r.Cause = r.winner.text + "; " + r.Cause
+	}
+	r.addLogMessages(ranked)
+	if r.winner.namesCause() {
+		ranked = slices.DeleteFunc(ranked, func(x explanation) bool { return !x.supports(r.winner) })
+	}
+	if r.Severity > finding.Info && !r.first().isUnmetNeed {
+		r.Suspect = cmp.Or(firstSuspect(ranked), r.Suspect, suspectOfQuote(&r.Finding))
+	}
+}
+
+// addLogMessages quotes the best message of the log and, while the cause is in doubt, lists others that recur.
+func (r *reported) addLogMessages(ranked []explanation) {
+	isQuotable := func(x explanation) bool { return x.logged != nil && x.logged.Recurring == nil }
+	if at := slices.IndexFunc(ranked, isQuotable); at == 0 || at > 0 && r.winner.leavesDoubt() {
+		r.quote(ranked[at])
+		ranked = ranked[at+1:]
+	}
+	switch {
+	case !r.isOpen() || !r.winner.leavesDoubt():
+	case r.winner.namesCause():
+		r.Recurring = logClues(ranked, 1)
+	default:
+		r.Recurring = logClues(ranked, maxLogClues)
+	}
+}
+
+// supports reports whether a clue may be the reason for a logged failure, as a quota is for a timeout.
+func (x explanation) supports(winner explanation) bool {
+	isSetting := x.strength == invalidSetting || x.strength == unappliedSetting
+	return x.strength == harmfulGroup || winner.logged != nil && (isSetting || x.strength == suspectFact && winner.leavesDoubt())
+}
+
+// quote adds a logged error to the finding. Only a cause replaces the message that the finding has already.
+func (r *reported) quote(x explanation) {
+	g := x.logged
+	if r.Log != "" && !x.namesCause() {
+		return
+	}
+	if g.Text != "" {
+		r.Log = g.Quote(r.flow())
+	}
+	if g.Known != nil {
+		mm2log.AddRelevantSettings(r.flow(), &r.Finding, g.Known)
+	}
+}
+
+func firstSuspect(ranked []explanation) string {
+	for _, x := range ranked {
+		if x.logged == nil {
+			return x.text
+		}
+	}
+	return ""
+}
+
+const maxLogClues = 3
+
+// logClues returns the best of the messages that recur. Several tasks that log the same one count once.
+func logClues(ranked []explanation, limit int) (found []finding.LogClue) {
+	for _, x := range ranked {
+		if x.logged == nil || x.logged.Count < 2 {
+			continue
+		}
+		clue := x.logged.Clue()
+		isListed := func(other finding.LogClue) bool { return other.Text == clue.Text && other.Logger == clue.Logger }
+		if len(found) < limit && !slices.ContainsFunc(found, isListed) {
+			found = append(found, clue)
+		}
+	}
+	return found
+}
+
+// explainStall ranks the explanations of the first group partition that shows no progress, and has no finding yet. If
+// the winner has a finding, that is no longer an aside. It returns the other explanations.
+func (e *Explainer) explainStall(rows []Row) StallClues {
+	at := slices.IndexFunc(rows, func(row Row) bool {
+		isStalled := row.IsLate || row.Result.Resume != nil && row.Result.Resume.Stalled
+		isCommitInDoubt := row.Stage == finding.StageCommit && row.Result.Disposition == finding.DispositionUnknown
+		return isStalled && row.Result.Disposition != finding.DispositionFaulty || isCommitInDoubt
+	})
+	if at < 0 {
+		return StallClues{}
+	}
+	s, resume := symptomOfStall(rows[at]), rows[at].Result.Resume
+	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInDrift(s), explanationsInWalk(needsOf(s)),
+		explanationsInQuotas(s), explanationsInOtherGroups(s))
+	winner := rank(ranked)
+	if c := winner.origin; c != nil && !c.finding.HasGivenSeverity && resume.Stalled && !rows[at].IsLate {
+		c.finding.Severity = max(c.finding.Severity, finding.Warning)
+	}
+	for _, c := range e.logFindings {
+		if c == winner.origin {
+			c.explainsStall = true
+		} else if c.subject.Flow == s.flow && winner.origin == nil && winner.text != "" { // c may lead, and hide the summary
+			text := fmt.Sprintf("for %s-%d, %s", s.row.Topic, s.row.Part, winner.text)
+			c.explanations = append(c.explanations, explanation{strength: suspectFact, text: text})
+		}
+	}
+	return StallClues{cmp.Or(firstSuspect(ranked), winner.text), logClues(ranked, maxLogClues)}
+}

@@ -1,0 +1,161 @@
+package causes
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// A stop of a flow shows only in the groups that wait for it, but concerns all that live on its source: the offset of a nightly
+// job is right today, and nothing will renew it.
+
+// Stop is what keeps a flow from renewing offsets, or may. The zero value is no stop.
+type Stop struct {
+	// Known is the finding that stops the flow, or nil.
+	Known *finding.Finding
+	// Suspected is nil if no group waits in vain.
+	Suspected *Suspicion
+	// AtHome has the groups that the stop covers.
+	AtHome map[string]bool
+
+	cause *candidate // of Known
+}
+
+// Suspicion is the earliest of a flow's jobs for which groups wait in vain. Many groups that stop at once have one cause, which
+// matters more than the duplicates that follow from it.
+type Suspicion struct {
+	Stage      finding.Stage // StageNone stands for the process
+	Row        flow.GroupPartition
+	CoversFlow bool // the job is seen at work nowhere
+	// IsExplained is set if a connector that the job needs is known not to work.
+	IsExplained bool
+}
+
+// findStop also asks the groups that --group leaves out. If only they show a finding that stops the flow, it adds that finding.
+func (e *Explainer) findStop(f *flow.Flow, rows []Row, withAllGroups func() *Explainer) (stop Stop) {
+	if residence.MayBeLeft(f) { // such a flow is meant to be stopped
+		return stop
+	}
+	stop.Suspected = suspectStop(f, rows)
+	if f.Model.IsForMove || !e.isWhole { // a move sets the offsets itself
+		return stop
+	}
+	stop.cause = e.knownStop(f)
+	isIdle := links.HasIdleJob(f)
+	if stop.cause != nil || isIdle {
+		stop.AtHome = groupsAtHome(rows, stop.cause)
+	}
+	isOtherAndRead := func(g snapshot.Group) bool { return !f.IsGroupSelected(g.ID) && len(g.Offsets.OrZero()) > 0 }
+	if isIdle && len(stop.AtHome) > 0 && slices.ContainsFunc(f.Src.Groups().OrZero(), isOtherAndRead) {
+		all := withAllGroups()
+		whole := all.model.Flows[slices.Index(e.model.Flows, f)]
+		wider := all.findStop(whole, all.buildRows(whole, make([]finding.PartitionResult, len(whole.GroupPartitions))), withAllGroups)
+		if stop.cause == nil && wider.cause != nil {
+			stop.cause, e.candidates = wider.cause, append(e.candidates, wider.cause)
+		}
+		if wider.Suspected != nil && wider.Suspected.CoversFlow {
+			stop.Suspected = wider.Suspected
+		}
+	}
+	if stop.cause != nil {
+		stop.Known = stop.cause.finding
+	}
+	if stop.cause != nil && stop.Suspected != nil {
+		stop.Suspected.IsExplained = e.lacksConnector(f, stop.cause, stop.Suspected.Stage)
+	}
+	return stop
+}
+
+func suspectStop(f *flow.Flow, rows []Row) (first *Suspicion) {
+	if residence.DepartureOf(f).HasEndedOffsetSync {
+		return nil
+	}
+	coversFlow := false
+	for _, row := range rows {
+		stage, isStop := row.Result.Holdup.StoppedStage()
+		if !isStop {
+			continue
+		}
+		if first == nil || stage < first.Stage {
+			first = &Suspicion{Stage: stage, Row: row.Partition}
+		}
+		coversFlow = coversFlow || links.IsIdle(f, stage)
+		first.CoversFlow = coversFlow
+	}
+	return first
+}
+
+// lacksConnector reports whether a connector that a stage needs is known not to work. That finding may be listed under its own
+// cause, such as a rejected record.
+func (e *Explainer) lacksConnector(f *flow.Flow, known *candidate, stage finding.Stage) bool {
+	isOfNeededConnector := func(c *candidate) bool {
+		return c.finding.Code == codes.SourceConnectorNotWorking || c.finding.Code == codes.CheckpointConnectorNotWorking && stage >= checkpoint
+	}
+	return isOfNeededConnector(known) ||
+		slices.ContainsFunc(e.candidates, func(c *candidate) bool { return c.subject.Flow == f && isOfNeededConnector(c) && c.stopsFlow() })
+}
+
+// stopOfSymptom has the findings on a group that show a stop of the flow if the job does nothing for other groups either.
+var stopOfSymptom = map[finding.Code]finding.Stage{
+	codes.CheckpointBehind:       finding.StageCheckpoints,
+	codes.TargetBehindCheckpoint: finding.StageCommit,
+}
+
+// knownStop returns the root cause of the gravest finding that stops the flow, or nil.
+func (e *Explainer) knownStop(f *flow.Flow) (gravest *candidate) {
+	uncommitted := map[string]bool{}
+	for _, c := range e.candidates {
+		if c.subject.Flow != f || !c.stopsFlow() {
+			continue
+		}
+		if c.finding.Code == codes.TargetBehindCheckpoint {
+			if uncommitted[c.finding.Subject.Group] = true; len(uncommitted) == 1 {
+				continue // the target may reject the commits of this group alone
+			}
+		}
+		gravest = graverCause(gravest, c.rootCause())
+	}
+	return gravest
+}
+
+func (c *candidate) stopsFlow() bool {
+	fd, root, f := c.finding, c.rootCause(), c.subject.Flow
+	isOnlyInFile := c.problem == nil
+	isOneOfSeveral := fd.Subject.Connector != "" && f.HasSeveralConnectors()
+	isMuted := root.acceptReason != "" || c.acceptReason != "" || min(fd.Severity, root.finding.Severity) == finding.Info
+	if isOnlyInFile || isOneOfSeveral || isMuted || fd.IsLikely || fd.IsInconclusive() {
+		return false
+	}
+	if job, isSymptom := stopOfSymptom[fd.Code]; isSymptom {
+		hasOwnCause := root != c && root.finding.Subject.Group+root.finding.Subject.Topic != ""
+		lacksTopic := c.subject.Row.IsSet() && c.subject.Row.TargetPartition().Absent()
+		return !hasOwnCause && !lacksTopic && links.IsIdle(f, job)
+	}
+	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
+		return fd.Severity == finding.Error
+	}
+	return breakageOf[fd.Code].reach == stops || fd.Kind == syncs.KindPolicyChanged
+}
+
+// groupsAtHome returns the groups that may consume on the source again, and rely on what has stopped for their offsets. known may be nil.
+func groupsAtHome(rows []Row, known *candidate) map[string]bool {
+	groups := map[string]bool{}
+	for i := range rows {
+		row, result := rows[i].Partition, rows[i].Result
+		isUnused := result.Outcome == finding.OutcomeExcluded || result.Resume.IsBelowLogStart
+		if known != nil && !concernsRow(known.finding, row) {
+			continue
+		}
+		if !groups[row.Group] && !isUnused && !result.Resume.Moved && (row.Part < 0 || !offsetbounds.KeepsUp(row)) {
+			groups[row.Group] = true
+		}
+	}
+	return groups
+}

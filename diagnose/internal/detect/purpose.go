@@ -1,0 +1,35 @@
+package detect
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+)
+
+// This file keeps a diagnosis from asking for what a flow is not meant to do.
+
+// IsAgainstPurpose reports whether a check with this code asks for something that the flow is not meant to do.
+func IsAgainstPurpose(code finding.Code, f *flow.Flow) bool {
+	switch {
+	case code == codes.SourceConnectorNotWorking, code == codes.FailbackReinjects:
+		return false
+	case residence.IsRetired(f):
+		return code != codes.EvidenceDenied && code != codes.GroupHomeUnknown
+	case residence.JudgesOffsets(f):
+		// The finding about the stopped flow names the groups that have yet to move.
+		return residence.DepartureOf(f).HasEndedOffsetSync && slices.Contains(codesOfAwaitedOffsets, code)
+	case !residence.PurposeOf(f).IsOptedOutOfOffsets(): // a return flow, whose failed checkpoint connector is still a fault
+		asksForPurpose := code == codes.GroupOffsetSyncDisabled && len(residence.GroupsAwaitingPurpose(f)) > 0
+		return finding.IsAboutGroupOffsets(code) && code != codes.CheckpointConnectorNotWorking && !asksForPurpose
+	}
+	return finding.IsAboutGroupOffsets(code) || finding.IsOnlyForFailover(code) && !f.Model.IsForMove
+}
+
+// codesOfAwaitedOffsets say that MirrorMaker 2 has not translated or committed an offset, and that it should be made to.
+var codesOfAwaitedOffsets = []finding.Code{
+	codes.CheckpointConnectorNotWorking, codes.CheckpointsEmpty, codes.GroupNotYetDiscovered, codes.CheckpointBehind,
+	codes.GroupWithoutCheckpoint, codes.GroupOffsetSyncDisabled, codes.TargetBehindCheckpoint, codes.TooManyDuplicates,
+}

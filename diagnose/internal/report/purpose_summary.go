@@ -1,0 +1,153 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// This file words the summary of flows that are no ordinary standby. The verdict would promise too much without that.
+
+// unjudgedOffsets says why no group is expected to resume along a flow whose records are all that is judged. An undeclared
+// return flow is not one, since its groups still show whether their records arrive.
+func unjudgedOffsets(diagnosed causes.Flow, r *finding.Report) finding.UnjudgedReason {
+	f := diagnosed.Flow
+	hasGroup := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
+	if hasGroup || residence.IsRetired(f) || residence.IsForFailback(f) || f.Model.IsForMove || !f.Model.IsWholeDiagnosis {
+		return finding.OffsetsAreJudged
+	}
+	switch p := residence.PurposeOf(f); {
+	case f.SelectedByFlag.Groups && p.IsOptedOutOfOffsets():
+		return finding.OffsetsAreJudged
+	case p.NoOffsetsBy == mm2.ByDeclaration:
+		return finding.UnjudgedByDeclaration
+	case p.NoOffsetsBy == mm2.BySettings:
+		return finding.UnjudgedBySettings
+	case diagnosed.IgnoresOffsetSync:
+		return finding.UnjudgedByIgnoreEntry
+	}
+	return finding.OffsetsAreJudged
+}
+
+// addRecordsOfFlows sets Records on each flow whose records are all that is judged.
+func addRecordsOfFlows(r *finding.Report, d *causes.Diagnosis, topics []flow.NamePattern) {
+	for i, f := range d.Flows {
+		if why := unjudgedOffsets(f, r); why != finding.OffsetsAreJudged {
+			r.Flows[i].Records, r.Flows[i].UnjudgedOffsets = new(outcome.RecordsOf(f.Flow, topics)), why
+		}
+	}
+}
+
+// nameFlowPurposes adds to the summary which flows sync no offsets or are stopped.
+func nameFlowPurposes(model *flow.Model, r *finding.Report) {
+	s := &r.Summary
+	var notes []string
+	for i, f := range model.Flows {
+		switch info := &r.Flows[i]; {
+		case residence.DepartureOf(f).IsStopExpected():
+			notes = append(notes, f.Name()+" is stopped")
+		case residence.IsForFailback(f) && info.Records == nil:
+			notes = append(notes, f.Name()+" "+outcome.SyncsNoOffsets)
+		case info.Records != nil && len(model.Flows) == 1:
+			setSummary(s, describeArrival(info), "", "")
+			addRemark(s, info.Records.Detail())
+		case info.Records != nil:
+			notes = append(notes, strings.TrimSuffix(f.Name()+": "+describeArrival(info)+"; "+info.Records.Detail(), "; "))
+		}
+	}
+	note := strings.Join(notes, "; ")
+	switch {
+	case note == "":
+	case s.ExpectedGroups == 0 && areAllForRecords(r):
+		setSummary(s, summarizeArrival(r.Flows), "", "")
+		addRemark(s, note)
+	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
+		setSummary(s, note, "", "")
+	default:
+		addRemark(s, note)
+	}
+}
+
+func describeArrival(f *finding.FlowInfo) string {
+	return f.Records.Headline() + "; offsets are not judged, " + f.UnjudgedOffsets.String()
+}
+
+func areAllForRecords(r *finding.Report) bool {
+	return !slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool { return f.Records == nil })
+}
+
+func summarizeArrival(flows []finding.FlowInfo) string {
+	if slices.ContainsFunc(flows, finding.FlowInfo.MayLackRecords) {
+		return "not all records are seen to arrive; offsets are not judged"
+	}
+	return "the records of all partitions arrive; offsets are not judged"
+}
+
+// needsNoGroups reports whether the flows can be healthy although no group is expected to resume along any: each is
+// retired, is for records alone, is a return flow that was seen running, or has handed its consumed topics over to a return flow.
+func needsNoGroups(model *flow.Model, r *finding.Report) bool {
+	isUnexplained := func(f *flow.Flow) bool {
+		if residence.IsRetired(f) || r.Flows[slices.Index(model.Flows, f)].Records != nil {
+			return false
+		}
+		if residence.IsForFailback(f) {
+			liveness := activity.StatusOf(f).Process
+			_, hasWritten := activity.LastActivity(f)
+			return liveness != activity.LivenessRunning && !hasWritten
+		}
+		isKept := func(row flow.GroupPartition) bool { return !activity.MayBeReplicatedBack(f, row.Topic) }
+		opposite := f.ReverseFlow()
+		hasReturnFlow := opposite != nil && residence.IsReturnFlow(opposite)
+		return !hasReturnFlow || len(f.GroupPartitions) == 0 || slices.ContainsFunc(f.GroupPartitions, isKept)
+	}
+	return len(model.Flows) > 0 && !slices.ContainsFunc(model.Flows, isUnexplained)
+}
+
+// describeUnusedStages rewords the stages that a retired flow, or one without group offsets, does not have.
+func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
+	first, text := finding.StageReplication, "the flow is stopped"
+	isOptedOut := !residence.IsRetired(f) && residence.IsJudgedByRecordsAlone(f)
+	if !residence.IsRetired(f) {
+		if !residence.IsForFailback(f) && !isOptedOut {
+			return
+		}
+		first, text = finding.StageCheckpoints, "not used: the flow syncs no offsets"
+		if isOptedOut && f.IsGroupOffsetSyncOn() == tristate.Yes {
+			text = "not judged, as declared, although the flow syncs offsets"
+		}
+	}
+	for i := range stages[first:] {
+		if s := &stages[int(first)+i]; s.Status == "ok" || s.Status == "unknown" && isOptedOut {
+			s.Status, s.Label = "ok", finding.LabelNothingChecked
+			s.SetText("", text)
+		}
+	}
+}
+
+// describeReplication replaces the count of consumed topics in the first stage of each flow whose records are all that is judged.
+func describeReplication(r *finding.Report) {
+	for _, f := range r.Flows {
+		i := slices.IndexFunc(r.Stages, func(s finding.StageStatus) bool { return s.Flow == f.Name && s.Stage == finding.StageReplication })
+		if f.Records == nil || i < 0 {
+			continue
+		}
+		stage := &r.Stages[i]
+		if isOpen := stage.Status == "unknown" && f.MayLackRecords(); stage.Status != "ok" && !isOpen {
+			continue
+		}
+		stage.Label = ""
+		stage.SetCounts("", finding.CountWithNoun(f.Records.Topics, "replicated topic"))
+		if f.MayLackRecords() {
+			stage.Status = "unknown"
+			stage.SetText("", f.Records.Headline())
+		}
+	}
+}

@@ -1,0 +1,139 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+var stopTexts = map[finding.Holdup]string{
+	finding.HoldupProcess:     "MirrorMaker 2 may be stopped",
+	finding.HoldupReplication: "replication may have stopped",
+	finding.HoldupOffsetSyncs: "offset syncs may have stopped",
+	finding.HoldupCheckpoints: "checkpoints may have stopped",
+	finding.HoldupCommits:     "group offset sync may have stopped",
+}
+
+// earliestSuspicion returns the earliest suspected stop of any flow that no finding explains, or nil.
+func earliestSuspicion(d *causes.Diagnosis) (first *causes.Suspicion) {
+	for _, f := range d.Flows {
+		if x := f.Stop.Suspected; x != nil && !x.IsExplained && (first == nil || x.Stage < first.Stage) {
+			first = x
+		}
+	}
+	return first
+}
+
+// describeSuspicion also returns the command that decides it.
+func describeSuspicion(x *causes.Suspicion) (*finding.SuspectedStop, *finding.OpenQuestion) {
+	row, f, holdup := x.Row, x.Row.Flow, finding.StopAt(x.Stage)
+	stop := &finding.SuspectedStop{
+		Flow: f.Name(), Holdup: holdup, Text: stopTexts[holdup], Subject: row.FindingSubject(), Why: evidenceOfStop(row, holdup), CoversFlow: x.CoversFlow,
+	}
+	switch {
+	case x.Stage == finding.StageCommit && !x.CoversFlow:
+		stop.Text = "the checkpoints of group " + row.Group + " are not committed on " + f.Target
+		stop.Why += ", while MirrorMaker 2 commits other offsets there"
+		return stop, questionOnPassedOverCommit(row)
+	case x.Stage == finding.StageCommit && f.IsGroupOffsetSyncOn() != tristate.Yes:
+		stop.Text = "group offset sync may be off, or have stopped"
+	}
+	return stop, questionOn(row, guessesForStop(row, holdup))
+}
+
+// coverByStop leaves the outcome as it is, since that is about a failover now. A group keeps a finding of its own, unless that is
+// only about duplicates.
+func coverByStop(g *finding.GroupOutcome, stop causes.Stop) {
+	if g.Moved || g.IsAbandoned() || !stop.AtHome[g.Group] {
+		return
+	}
+	if stop.Known != nil {
+		if g.Code == codes.TooManyDuplicates.String() {
+			g.Code = ""
+		}
+		g.IsStopped, g.IsOnlyStopped = true, g.Code == ""
+		g.Code = cmp.Or(g.Code, stop.Known.CodeText)
+	}
+	if stop.Suspected != nil && stop.Suspected.CoversFlow {
+		g.Holdup = finding.StopAt(stop.Suspected.Stage)
+	}
+}
+
+// markStoppedLinks withdraws the good marks of the links that a stop keeps from being renewed.
+func markStoppedLinks(c *finding.Chain, stop causes.Stop) {
+	byStage := map[finding.Stage]*finding.Link{
+		finding.StageOffsetSyncs: &c.OffsetSync, finding.StageCheckpoints: &c.Checkpoint, finding.StageCommit: &c.TargetCommit,
+	}
+	for stage, link := range byStage {
+		switch {
+		case link.State != finding.LinkOK || !stop.AtHome[c.Group]:
+		case stop.Known != nil && stage >= stop.Known.Stage:
+			link.State = finding.LinkIdle
+		case stop.Suspected != nil && stop.Suspected.CoversFlow && stage >= stop.Suspected.Stage:
+			link.State = finding.LinkUnknown
+		}
+	}
+}
+
+// addQuestionOfStop adds the command that decides the report's suspected stop, unless the log explains it.
+func addQuestionOfStop(r *finding.Report, question *finding.OpenQuestion) {
+	a := answer.Of(r)
+	if isExplainedByLog := a.Lead != nil && a.Lead.Code == codes.TroubleInLog; !isExplainedByLog {
+		r.OpenQuestion = question
+	}
+	if a.Stop != nil {
+		r.Summary.Text = a.Stop.Text + "; " + r.Summary.Text
+	}
+}
+
+func evidenceOfStop(row flow.GroupPartition, holdup finding.Holdup) string {
+	f := row.Flow
+	ago := func(ms int64) string { return finding.FormatAge(f.Model.SnapshotEndMs - f.Model.WriteTime(ms)) }
+	switch holdup {
+	case finding.HoldupProcess:
+		why := activity.StatusOf(f).Evidence
+		return cmp.Or(activity.StatusOf(f).SignOfStop(), why)
+	case finding.HoldupReplication:
+		return fmt.Sprintf("%s-%d has a replication lag of %s, and shows no progress", row.Topic, row.Part, activity.FormatBacklog(activity.Progress(row)))
+	case finding.HoldupOffsetSyncs:
+		return outcome.DescribeLateOffsetSync(row)
+	case finding.HoldupCheckpoints:
+		return fmt.Sprintf("the newest checkpoint is %s old, although %s has consumed further", ago(f.LastCheckpointTime()), row.Group)
+	}
+	return fmt.Sprintf("a checkpoint of %s has waited %s for its commit on %s",
+		row.Group, ago(links.UncommittedSince(row)), f.Target)
+}
+
+func guessesForStop(row flow.GroupPartition, holdup finding.Holdup) []guess {
+	f := row.Flow
+	switch holdup {
+	case finding.HoldupProcess:
+		return []guess{{true, "MirrorMaker 2 is stopped"}, {true, "its source connector has failed or is paused"}}
+	case finding.HoldupReplication:
+		mayBeExcluded := !links.IsIdle(f, finding.StageReplication) && !f.SourceTopicFilterDecision(row.Topic).Known
+		return []guess{
+			{mayBeExcluded, "topics or topics.exclude now leaves out " + row.Topic},
+			{true, "the source connector has failed or is paused"},
+			{true, "MirrorMaker 2 is stopped, or cannot reach a cluster"},
+		}
+	case finding.HoldupOffsetSyncs:
+		return []guess{{true, "traffic has just resumed"}, {true, "the source connector cannot write offset syncs"}}
+	case finding.HoldupCheckpoints:
+		return []guess{
+			{!f.Tasks.Known(), "the checkpoint connector has failed or is paused"},
+			{f.RunningConfig.Unknown(), "the two connectors differ in offset-syncs.topic.location"},
+			{true, "consumers have just resumed"},
+			{f.Tasks.Known(), "the checkpoint task is stuck"},
+		}
+	}
+	return guessesForUncommittedCheckpoint(row)
+}
