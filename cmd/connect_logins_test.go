@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 func TestLoginIsJudgedForEachConnector(t *testing.T) {
@@ -46,12 +48,7 @@ func TestLoginIsJudgedForEachConnector(t *testing.T) {
 }
 
 func startBroker(t *testing.T, options ...kfake.Opt) (address string) {
-	cluster, err := kfake.NewCluster(append(options, kfake.NumBrokers(1))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	return cluster.ListenAddrs()[0]
+	return fakekafka.Start(t, append(options, kfake.NumBrokers(1))...).ListenAddrs()[0]
 }
 
 func writeLogOfRefusedLogin(t *testing.T, file, broker string) {

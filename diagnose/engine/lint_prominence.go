@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -28,7 +29,7 @@ func (e *engine) severityAsStartupError(l *lintFinding, clusterFindings []*candi
 			continue
 		}
 		severity = max(severity, finding.Warning)
-		if strings.HasSuffix(l.original.Key, "sasl.jaas.config") { // a connector without a usable login never starts
+		if lint.IsAboutLogin(l.original) { // a connector without a usable login never starts
 			severity = finding.Error
 		}
 		for _, c := range clusterFindings {

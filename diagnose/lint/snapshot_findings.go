@@ -64,6 +64,9 @@ func withoutLogin(f finding.Finding) *finding.Finding {
 	return &f
 }
 
+// IsAboutLogin reports whether a stored finding is about a login that cannot work.
+func IsAboutLogin(f snapshot.LintFinding) bool { return isJAASKey(f.Key) }
+
 // storedKind returns the code and slug by which diagnose matches a finding with what it sees on the clusters. A snapshot
 // stores no consequences, so one that keeps a connector from starting takes the place of the wrong key behind it.
 func storedKind(f *finding.Finding) (finding.Code, finding.Slug) {

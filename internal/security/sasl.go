@@ -148,3 +148,10 @@ func supportedMechanisms() string {
 	ns := slices.Sorted(maps.Keys(mechanisms))
 	return strings.Join(ns, ", ")
 }
+
+// IsMalformedLogin reports whether every Kafka client rejects a value of sasl.jaas.config. It is false for a value that is masked,
+// or that a config provider completes.
+func IsMalformedLogin(value string) bool {
+	modules, err := jaas.Parse(value)
+	return (err != nil || len(modules) > 1) && strings.Contains(value, "LoginModule") && !strings.Contains(value, "${")
+}

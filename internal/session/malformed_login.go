@@ -3,11 +3,9 @@ package session
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/jaas"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -16,17 +14,11 @@ import (
 
 const jaasKey = "sasl.jaas.config"
 
-// isMalformedLogin is false for a value that is masked, or that a config provider completes.
-func isMalformedLogin(value string) bool {
-	modules, err := jaas.Parse(value)
-	return (err != nil || len(modules) > 1) && strings.Contains(value, "LoginModule") && !strings.Contains(value, "${")
-}
-
 // withMalformedLoginsLast lets mm2doctor connect with another connector's login. The check of the settings reports the malformed one.
 func withMalformedLoginsLast(connectors []collect.MirrorConnector, prefix string) []collect.MirrorConnector {
 	var usable, malformed []collect.MirrorConnector
 	for _, m := range connectors {
-		if isMalformedLogin(m.Properties[prefix+jaasKey]) {
+		if security.IsMalformedLogin(m.Properties[prefix+jaasKey]) {
 			malformed = append(malformed, m)
 		} else {
 			usable = append(usable, m)
@@ -38,7 +30,7 @@ func withMalformedLoginsLast(connectors []collect.MirrorConnector, prefix string
 // malformedLoginFailure returns nil if the error of opening a cluster has another reason.
 func malformedLoginFailure(alias string, settings []security.Property, err error) *snapshot.ConnectionFailure {
 	invalid, isOfSetting := errors.AsType[*security.PropertyError](err)
-	isMalformed := func(p security.Property) bool { return p.Key == jaasKey && isMalformedLogin(p.Value) }
+	isMalformed := func(p security.Property) bool { return p.Key == jaasKey && security.IsMalformedLogin(p.Value) }
 	if !isOfSetting || invalid.Key != jaasKey || !slices.ContainsFunc(settings, isMalformed) {
 		return nil
 	}
