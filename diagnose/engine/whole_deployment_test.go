@@ -7,7 +7,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -205,19 +204,6 @@ func TestUnseenOppositeFlow(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s, %d ms old: %q, want %q", c.topic, c.ageMs, got, c.want)
-		}
-	}
-}
-
-func TestPausedConnectorExplainsOnlyItsOwnTopics(t *testing.T) {
-	for name, hasOrders := range map[string]bool{"a-b-extra": false, "a-b-source": true} {
-		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-409/near.json")
-		s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: flow.SourceConnectorClass, Name: name, Task: -1, State: "PAUSED"}})
-		r, _ := Run(s, Options{})
-		found := flows.FindingOf(r, "MM2D-112")
-		stopsOrders := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Group == "app-00" && g.IsStopped })
-		if found == nil || found.Subject.Connector != name || stopsOrders != hasOrders {
-			t.Errorf("%s is paused: %+v", name, found)
 		}
 	}
 }

@@ -21,6 +21,7 @@ type Row struct {
 	Partition flow.GroupPartition
 	Stage     finding.Stage // the first stage that is not ok
 	IsLate    bool          // as in outcome.Assessment
+	IsBlocked bool          // its cause is an error that holds up the later links
 }
 
 // buildRows writes the result of each group partition of a flow to the first len(f.GroupPartitions) elements of into.
@@ -59,6 +60,9 @@ func (e *Explainer) buildRows(f *flow.Flow, into []finding.PartitionResult) []Ro
 			row.Result.Status, row.Result.Disposition = c.finding.CodeText, finding.DispositionFaulty
 		} else if a, isUnknown := unknown[i]; isUnknown {
 			e.recordUnknownRow(f, row.Partition, a)
+		}
+		if c := causes[i]; c != nil && row.Result.Disposition == finding.DispositionFaulty {
+			rows[i].IsBlocked = c.finding.Severity == finding.Error && c.finding.Slug != slugs.FailbackReinjects // a loop holds up nothing
 		}
 	}
 	return rows

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -11,8 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -26,24 +27,14 @@ func stageStatuses(diagnosed causes.Flow, findings []finding.Finding) []finding.
 	for i := range out {
 		l := finding.Stage(i)
 		out[i] = finding.StageStatus{Flow: f.Name(), Stage: l, Name: stageNames[i], Status: stageStatus(diagnosed, l, findings, isNotFound)}
-		if code := blockingErrorCode(l, rows, findings); out[i].Status != "broken" && code != "" {
+		if code := cmp.Or(errorThatBlocks(l, rows), causeOfErrorAt(l, f, findings)); out[i].Status != "broken" && code != "" {
 			out[i].Status, out[i].Codes = "broken", []string{code}
-		}
-		for _, fd := range findings {
-			if fd.Flow == f.Name() && fd.Severity == finding.Error && out[i].Status != "broken" && causesErrorAtStage(fd, l) {
-				out[i].Status, out[i].Codes = "broken", []string{fd.CodeText}
-			}
 		}
 		for _, fd := range findings {
 			if fd.Flow == f.Name() && fd.Stage == l && fd.Severity >= finding.Warning && !slices.Contains(out[i].Codes, fd.CodeText) {
 				out[i].Codes = append(out[i].Codes, fd.CodeText)
 			}
 		}
-	}
-	// While replication is broken, the missing offset-syncs topic is no finding of its own.
-	replication, syncs := out[finding.StageReplication], &out[finding.StageOffsetSyncs]
-	if replication.Status == "broken" && syncs.Status == "ok" && f.Syncs.Absent() {
-		syncs.Status, syncs.Codes = "broken", replication.Codes
 	}
 	summarizeStages(f, out, rows)
 	describeUnusedStages(f, out)
@@ -59,33 +50,43 @@ func stageStatuses(diagnosed causes.Flow, findings []finding.Finding) []finding.
 	return out
 }
 
-func causesErrorAtStage(fd finding.Finding, l finding.Stage) bool {
-	return slices.ContainsFunc(fd.Consequences, func(x finding.RelatedFinding) bool {
-		e := finding.LookupSlug(x.Slug)
-		return x.Severity == finding.Error && e != nil && e.Stage == l
-	})
-}
-
-// blockingErrorCode returns the code of an error at an earlier pipeline stage that blocks a checkpoint or commit, or "" if there is none.
-// A loop blocks neither.
-func blockingErrorCode(l finding.Stage, rows []causes.Row, findings []finding.Finding) string {
-	if l != finding.StageCheckpoints && l != finding.StageCommit {
-		return ""
-	}
-	blocks := map[string]bool{}
-	for i := range findings {
-		if fd := &findings[i]; fd.Severity == finding.Error && fd.Stage < l && fd.Slug != slugs.FailbackReinjects {
-			blocks[fd.CodeText] = true
-		}
-	}
-	for i := range rows {
-		j := &rows[i]
-		standsStill := l == finding.StageCommit && !j.Result.Committed.Target.Unknown() || l == finding.StageCheckpoints && j.Result.Checkpoint.Absent()
-		if j.Result.Disposition == finding.DispositionFaulty && standsStill && blocks[j.Result.Status] {
-			return j.Result.Status
+// errorThatBlocks returns the code of an error at an earlier stage which keeps some row's link from being renewed, or "".
+func errorThatBlocks(stage finding.Stage, rows []causes.Row) string {
+	for _, row := range rows {
+		if row.IsBlocked && stageOfStatus(row.Result.Status) < stage && isHeldUpAt(stage, row.Partition) {
+			return row.Result.Status
 		}
 	}
 	return ""
+}
+
+// causeOfErrorAt returns the code of the finding under which an error of the stage is listed, or "". While replication is broken,
+// a missing offset-syncs topic is such an error, although it has no finding.
+func causeOfErrorAt(stage finding.Stage, f *flow.Flow, findings []finding.Finding) string {
+	isErrorOfStage := func(x finding.RelatedFinding) bool {
+		entry := finding.LookupSlug(x.Slug)
+		return x.Severity == finding.Error && entry != nil && entry.Stage == stage
+	}
+	for _, fd := range findings {
+		explainsTopic := stage == finding.StageOffsetSyncs && fd.Stage == finding.StageReplication && f.Syncs.Absent()
+		if fd.Flow == f.Name() && fd.Severity == finding.Error && (explainsTopic || slices.ContainsFunc(fd.Consequences, isErrorOfStage)) {
+			return fd.CodeText
+		}
+	}
+	return ""
+}
+
+// isHeldUpAt takes a row with a broken link before the stage. No commit advances behind that, also if none is outstanding.
+func isHeldUpAt(stage finding.Stage, row flow.GroupPartition) bool {
+	switch stage {
+	case finding.StageCommit:
+		return !row.TargetOffset().Unknown()
+	case finding.StageCheckpoints:
+		return row.Checkpoint().Absent() || links.Checkpoint(row).State == links.Late
+	case finding.StageOffsetSyncs:
+		return row.SyncSummary().Absent() || links.OffsetSync(row).State == links.Late
+	}
+	return false
 }
 
 func stageStatus(diagnosed causes.Flow, l finding.Stage, findings []finding.Finding, isNotFound bool) string {
