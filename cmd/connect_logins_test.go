@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 func TestLoginIsJudgedForEachConnector(t *testing.T) {
@@ -19,8 +21,8 @@ func TestLoginIsJudgedForEachConnector(t *testing.T) {
 		wrong     = `org.apache.kafka.common.security.plain.PlainLoginModule required username="mm2" password="s3cr3t-wrong";`
 		malformed = `org.apache.kafka.common.security.plain.PlainLoginModule required username="mm2" password="s3cr3t-right"`
 	)
-	source := startBroker(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "mm2", "s3cr3t-right"), kfake.SeedTopics(1, "orders"))
-	target := startBroker(t, kfake.ClusterID("target"))
+	source := fakekafka.Start(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "mm2", "s3cr3t-right"), kfake.SeedTopics(1, "orders")).ListenAddrs()[0]
+	target := fakekafka.Start(t, kfake.ClusterID("target")).ListenAddrs()[0]
 	t.Chdir(t.TempDir())
 	writeLogOfRefusedLogin(t, "mm2.log", source)
 	for _, c := range []struct {
@@ -43,15 +45,6 @@ func TestLoginIsJudgedForEachConnector(t *testing.T) {
 			t.Errorf("%s: exit code %d, want %q and no password:\n%s", c.name, exitCode, c.want, out+errs)
 		}
 	}
-}
-
-func startBroker(t *testing.T, options ...kfake.Opt) (address string) {
-	cluster, err := kfake.NewCluster(append(options, kfake.NumBrokers(1))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	return cluster.ListenAddrs()[0]
 }
 
 func writeLogOfRefusedLogin(t *testing.T, file, broker string) {
