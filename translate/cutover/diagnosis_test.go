@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
 )
 
-// What diagnose calls normal must not change what stops a move. The golden file has the obstacles of release 0.7.
+// What diagnose calls normal must not change what stops a move. An obstacle in the golden file may get a cause, but not go.
 func TestObstaclesOfRecordedFlows(t *testing.T) {
 	root := os.DirFS("../..")
 	livedIn, _ := fs.Glob(root, "fixtures/recorded/snapshots/lived-in/*")

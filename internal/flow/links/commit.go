@@ -40,7 +40,7 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 	isUndisturbed := isStartKnown && touched.Known() && !wasRemoved
 	isExcused := AwaitsFirstCommit(f) || hasJustReachedLoadedSync(row) || touched.Known() && !IsCommitDueSince(f, touched.OrZero())
 	switch {
-	case IsLeftToRest(row):
+	case IsLeftToRest(row) && !f.Model.IsForMove: // a move keeps the obstacle that operators accept by its ID
 		return Link{State: Off}
 	case hasStayedUncommitted(row) && !AwaitsFirstCommit(f):
 		return Link{State: Late}
