@@ -2,6 +2,7 @@ package replication
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -38,7 +39,21 @@ func findRecreatedSource(row flow.GroupPartition) check.Problem {
 	if why == "" || residence.HasMoved(row) {
 		return nil
 	}
-	return recreatedSource{row: row, isProved: missing != nil}
+	return recreatedSource{row: row, isProved: missing != nil || provenTopicsCache.PerFlow(row.Flow, topicsWithProvenVictim)[row.Topic]}
+}
+
+var provenTopicsCache flow.Cache[map[string]bool]
+
+// topicsWithProvenVictim returns the recreated topics of which some group is sure to miss records. They need no second finding
+// for the groups that only may.
+func topicsWithProvenVictim(f *flow.Flow) map[string]bool {
+	topics := map[string]bool{}
+	for _, row := range f.GroupPartitions {
+		if missing, _ := row.MissingAfterRecreation(); missing != nil && row.PassesCheckpointFilters().ValueOr(true) && !residence.HasMoved(row) {
+			topics[row.Topic] = true
+		}
+	}
+	return topics
 }
 
 type recreatedSource struct {
@@ -85,7 +100,11 @@ func (p recreatedSource) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	// A group that is running passes the gap by itself, whereas replicating again costs all other groups their offset syncs.
 	consume := consumeBeforeMovingFix(m.Flow)
-	if len(check.RowsWhere(m.GroupPartitions(), flow.GroupPartition.IsRunningOnSource)) == len(m.GroupPartitions()) {
+	staysInGap := func(row flow.GroupPartition) bool {
+		missing, _ := row.MissingAfterRecreation()
+		return !row.IsRunningOnSource() && (missing != nil || !p.isProved)
+	}
+	if !slices.ContainsFunc(m.GroupPartitions(), staysInGap) {
 		consume[0].Text += " They reach " + m.Flow.Target + " only if you replicate the topic again."
 		consume[0].WaitMs = repair.NextCommitWaitMs(m.Flow)
 		replicateAgain.Text = "Do the following only if " + m.Flow.Target + " needs these records. " + replicateAgain.Text
