@@ -97,11 +97,16 @@ func IsBehindRewind(row flow.GroupPartition) bool {
 
 func (r syncRewind) affectedRows() (out []flow.GroupPartition) {
 	for _, row := range r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part) {
-		if IsGroupAffectedBySyncRewind(row, r) {
+		if IsGroupAffectedBySyncRewind(row, r) && !r.costsFewDuplicates(row) {
 			out = append(out, row)
 		}
 	}
 	return out
+}
+
+// costsFewDuplicates holds after an ordinary crash for a group that has a safe offset, and has hardly consumed since.
+func (r syncRewind) costsFewDuplicates(row flow.GroupPartition) bool {
+	return !r.DownstreamDecreased && outcome.Predict(row).Outcome == finding.OutcomeResumes && !outcome.ExceedsDuplicatesLimit(row)
 }
 
 // repeatedOffsets returns how much further the target advanced than the source between the two offset syncs.
