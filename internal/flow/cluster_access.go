@@ -36,3 +36,9 @@ func (c *Cluster) DeniesToMM2Doctor(op access.Operation) bool {
 		return isDenial(t.Config.Reason())
 	}
 }
+
+// MayDenyByACL is false only if the cluster is known to have no authorizer.
+func (c *Cluster) MayDenyByACL() bool {
+	_, unknown := c.Authorizer()
+	return unknown == nil || unknown.Code != snapshot.ReasonNoAuthorizer
+}

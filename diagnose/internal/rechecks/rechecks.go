@@ -31,7 +31,7 @@ func For(d *causes.Diagnosis, r *finding.Report, waits bool) []flow.RecheckReque
 		return requests
 	}
 	return slices.Concat(requests, checkpointRechecks(model, r), otherGroupRechecks(model, r), stopRechecks(d), syncFixRechecks(model, r),
-		leftoverMemberRechecks(model))
+		rejectedCommitRechecks(model, r), leftoverMemberRechecks(model))
 }
 
 // leftoverMemberRechecks requests a snapshot for when the members that the model disregards have expired.
@@ -161,6 +161,26 @@ func checkpointRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 		return nil
 	}
 	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: waitMs}}
+}
+
+// maxCommitWaitMs allows for one group offset sync at its default interval.
+const maxCommitWaitMs = 90_000
+
+// rejectedCommitRechecks waits for the next group offset sync if that passes a group over, and nothing explains it. Kafka does not
+// date an ACL, so the one that denied the commits may have been corrected a moment ago.
+func rejectedCommitRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		isUnexplained := func(fd finding.Finding) bool {
+			return fd.Code == codes.TargetBehindCheckpoint && fd.Flow == f.Name() && fd.Log == ""
+		}
+		if f.InPreviousSnapshot() != nil || !f.Dst.MayDenyByACL() || !slices.ContainsFunc(r.Findings, isUnexplained) {
+			continue
+		}
+		if ms := links.MsUntilNextCommit(f); 0 < ms && ms <= maxCommitWaitMs {
+			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: ms}}
+		}
+	}
+	return nil
 }
 
 // hasNoDoubt reports whether a further snapshot has nothing to decide. To wait for pending work is up to the operator.

@@ -15,7 +15,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -183,7 +182,7 @@ func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 		{!mayWork && links.MayBeForgotten(row), "a restart has lost the checkpoint of this lagging group, as before 3.7.1 (KAFKA-15905)"},
 		{row.HasRunOnTarget(), "the group had members on " + f.Target + " until a moment ago"},
 		{!mayWork && mayHaveStopped, f.Target + " rejects the commit, or the checkpoint task has stopped"},
-		{isPassedOver && mayDenyByACL(f.Dst), "an ACL on " + f.Target + " denies MirrorMaker 2 Read on group " + row.Group + " or on " + row.TargetTopicName},
+		{isPassedOver && f.Dst.MayDenyByACL(), "an ACL on " + f.Target + " denies MirrorMaker 2 Read on group " + row.Group + " or on " + row.TargetTopicName},
 		{isPassedOver, f.Target + " rejects the commit for a reason that MirrorMaker 2 logs"},
 		{mayWork && mayBeOff, "group offset sync has stopped, or was turned off, since its last commit"},
 		{mayWork && mayHaveStopped && !mayBeOff, "group offset sync has stopped since its last commit"},
@@ -193,7 +192,7 @@ func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 // questionOnPassedOverCommit is for a late commit while group offset sync is seen to work. Waiting would not show the cause.
 func questionOnPassedOverCommit(row flow.GroupPartition) *finding.OpenQuestion {
 	f, q := row.Flow, questionOn(row, guessesForUncommittedCheckpoint(row))
-	if mayDenyByACL(f.Dst) && !links.IsCheckpointForgotten(row) {
+	if f.Dst.MayDenyByACL() && !links.IsCheckpointForgotten(row) {
 		q.Advice = "List the ACLs on " + f.Target + ". MirrorMaker 2 needs Read on the group and on its topics:"
 		q.Command = fmt.Sprintf("kafka-acls.sh --bootstrap-server %s --list --resource-pattern-type match --group %s --topic %s",
 			repair.BootstrapArgs(f.Dst), finding.ShellQuote(row.Group), finding.ShellQuote(row.TargetTopicName))
@@ -202,9 +201,4 @@ func questionOnPassedOverCommit(row flow.GroupPartition) *finding.OpenQuestion {
 	q.Advice = "Add " + repair.DeploymentPhrasesFor(f).LogLocation + ", which has its version and any rejected commit:"
 	q.Command = repair.DiagnoseAgainCommand(f, "mm2.log")
 	return q
-}
-
-func mayDenyByACL(c *flow.Cluster) bool {
-	_, unknown := c.Authorizer()
-	return unknown == nil || unknown.Code != snapshot.ReasonNoAuthorizer
 }

@@ -38,12 +38,14 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 	_, isStartKnown := f.LastCheckpointTaskStartTime()
 	_, wasRemoved := RemovalOf(row) // since 3.4.1, a task may not commit an unchanged checkpoint again (KAFKA-12468)
 	isUndisturbed := isStartKnown && touched.Known() && !wasRemoved
-	isExcused := AwaitsFirstCommit(f) || hasJustReachedLoadedSync(row) || touched.Known() && !IsCommitDueSince(f, touched.OrZero())
+	isExcused := AwaitsFirstCommit(f) || touched.Known() && !IsCommitDueSince(f, touched.OrZero())
 	switch {
 	case IsLeftToRest(row) && !f.Model.IsForMove: // a move keeps the obstacle that operators accept by its ID
 		return Link{State: Off}
 	case hasStayedUncommitted(row) && !AwaitsFirstCommit(f):
 		return Link{State: Late}
+	case hasJustReachedLoadedSync(row):
+		return Link{State: Waiting}
 	case waitedMs <= commitDeadlineMs(f), isExcused:
 		return Link{State: Waiting, IsDelayed: waitedMs > commitDeadlineMs(f)+f.TaskStartupMs()}
 	case isUndisturbed, IsCheckpointForgotten(row) && row.TargetOffset().Absent():
@@ -143,6 +145,14 @@ func IsCommitDueSince(f *flow.Flow, at int64) bool {
 
 // isCommitting reports whether the latest group offset sync has committed an offset of any group, selected or not.
 func isCommitting(f *flow.Flow) bool { return msSince(f, lastCommitTime(f)) <= oneSyncRoundMs(f) }
+
+// MsUntilNextCommit returns when the next group offset sync will be over, or 0 if that job is not seen at work.
+func MsUntilNextCommit(f *flow.Flow) int64 {
+	if !isCommitting(f) {
+		return 0
+	}
+	return lastCommitTime(f) + oneSyncRoundMs(f) - f.Model.SnapshotEndMs
+}
 
 var lastCommitCache flow.Cache[int64]
 

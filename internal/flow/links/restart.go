@@ -78,8 +78,13 @@ func hasJustReachedLoadedSync(row flow.GroupPartition) bool {
 		return false
 	}
 	loaded, _ := LoadedSync(row)
-	consumedSince, lag := commit-loaded.Upstream, syncs.Newest.Upstream-commit
-	return consumedSince < lag
+	consumed, produced := commit-loaded.Upstream, syncs.Newest.Upstream-loaded.Upstream
+	if consumed < produced-consumed {
+		return true
+	}
+	// A group that is closer to the end consumes at about the pace of its producers.
+	passedMsAgo := float64(syncs.Newest.Time-loaded.Time) * float64(consumed) / float64(max(produced, 1))
+	return produced > 0 && passedMsAgo <= float64(f.CheckpointRound().Ms()+commitDeadlineMs(f))
 }
 
 // commitsOnlyLastRound holds up to 3.4.0, where each round replaces all checkpoints in the task's memory (KAFKA-12468).
