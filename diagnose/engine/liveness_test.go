@@ -275,3 +275,13 @@ func find205(r *finding.Report) *finding.Finding {
 	}
 	return nil
 }
+
+func TestWarningDoesNotExcuseThatNoGroupWasChecked(t *testing.T) {
+	s := workingFlow(t)
+	s.Clusters[0].Groups = snapshot.KnownFact([]snapshot.Group{})
+	setRecurring(s, snapshot.LogError{Level: "ERROR", Text: "the disk is on fire", Exception: "IllegalStateException"})
+	r, _ := Run(s, Options{})
+	if r.MaxSeverity() != finding.Warning || r.Summary.ExpectedGroups != 0 || !r.IsInconclusive() {
+		t.Errorf("%s with %d groups is conclusive: %s", r.MaxSeverity(), r.Summary.ExpectedGroups, r.Summary.Text)
+	}
+}

@@ -212,6 +212,8 @@ type Summary struct {
 	OutOfScopeGroups int `json:"outOfScope,omitempty"`
 	// HasOnlyExcludedGroups is set if the filters or --group leave no group to check, and nothing says that this is intended.
 	HasOnlyExcludedGroups bool `json:"-"`
+	// HasJudgedNothing is set if no group was judged, and neither a purpose nor the operator excuses that.
+	HasJudgedNothing bool `json:"-"`
 	// HasNamedGroups is set if --group selects the groups.
 	HasNamedGroups bool `json:"-"`
 	// Headline, Cautions and Remarks are the parts of Text that a table of the groups does not show. A caution warns of
@@ -446,7 +448,7 @@ func (r *Report) IsInconclusive() bool {
 			return true
 		}
 	}
-	return len(r.Flows) == 0 || r.Summary.HasOnlyExcludedGroups && r.MaxSeverity() < Error
+	return len(r.Flows) == 0 || r.Summary.HasJudgedNothing && r.MaxSeverity() < Error
 }
 
 // IsInDoubt reports whether a flow is among the reasons why the diagnosis is inconclusive. An offset that only the records

@@ -35,7 +35,8 @@ func summarizeVerdict(model *flow.Model, r *finding.Report) {
 	}
 	s.HasNamedGroups = len(model.Snap.Scope.Groups) > 0
 	isProven := isProvenHealthy(model, r)
-	s.HasOnlyExcludedGroups = s.ExpectedGroups == 0 && (len(r.SkippedGroups) > 0 || s.HasNamedGroups) && !isProven
+	s.HasJudgedNothing = s.ExpectedGroups == 0 && !isProven
+	s.HasOnlyExcludedGroups = s.HasJudgedNothing && (len(r.SkippedGroups) > 0 || s.HasNamedGroups)
 	a := answer.Of(r)
 	isConfirmed := isProven && !isInDoubt
 	s.Verdict, s.IsOnlyPending, s.HasGroupAtRisk = a.Verdict(isConfirmed), a.IsOnlyPending(isConfirmed), a.HasGroupAtRisk()
