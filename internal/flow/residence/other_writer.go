@@ -8,17 +8,24 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 )
 
-var toolOffsetsCache flow.Cache[bool]
+var toolOffsetsCache, groupsLeftBehindCache flow.Cache[bool]
 
 // HasNoOtherWriter reports whether nothing commits on the target in the place of a group offset sync that is off. It needs the
-// group's state on both clusters, since its own consumers may be the ones that do. A tool, such as follow, serves all groups.
+// group's state on both clusters, since its own consumers may be the ones that do. A tool, such as follow, serves all groups,
+// but shows only in those that have consumed. So another group's offset does not speak for one that has gone on without it.
 func HasNoOtherWriter(row flow.GroupPartition) bool {
 	isStateRead := func(c *flow.Cluster) bool {
 		g := flow.LookupGroup(c, row.Group)
 		return g.Absent() || g.OrZero().State.Known()
 	}
 	hasOffsetsOfTool := func(f *flow.Flow) bool { return slices.ContainsFunc(f.GroupPartitions, mayBeSetByTool) }
-	return isStateRead(row.Flow.Src) && isStateRead(row.Flow.Dst) && !toolOffsetsCache.PerFlow(row.Flow, hasOffsetsOfTool)
+	mayBeServed := toolOffsetsCache.PerFlow(row.Flow, hasOffsetsOfTool) && !groupsLeftBehindCache.PerGroup(row.Flow, row.Group, isLeftBehindByTool)
+	return isStateRead(row.Flow.Src) && isStateRead(row.Flow.Dst) && !mayBeServed
+}
+
+func isLeftBehindByTool(f *flow.Flow, group string) bool {
+	rows := f.PartitionsOfGroup(group)
+	return slices.ContainsFunc(rows, offsetbounds.HasPassedCheckpoint) && !slices.ContainsFunc(rows, mayBeSetByTool)
 }
 
 func mayBeSetByTool(row flow.GroupPartition) bool {
