@@ -130,7 +130,7 @@ func SplitDuplicates(row flow.GroupPartition) finding.DuplicateParts {
 func splitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
 	f := row.Flow
 	isCommitted := links.Commit(row).State != links.Off
-	isCheckpointOld := !f.Model.IsFromPaste() && f.Model.SnapshotStartMs-row.CheckpointTime() > f.CheckpointDeadlineMs()
+	isCheckpointOld := !f.Model.IsFromPaste() && !links.IsCheckpointCurrent(f, row.CheckpointTime())
 	for _, part := range SplitDifference(row) {
 		isRounding := part.Reason == finding.ReasonRounding || part.Reason == finding.ReasonTranslation
 		isProgress := part.Reason == finding.ReasonSinceCheckpoint

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
@@ -72,7 +73,7 @@ var noDoubt finding.ArrivalDoubt
 func arrivalIn(row flow.GroupPartition) (finding.ArrivalState, finding.ArrivalDoubt) {
 	progress := activity.Progress(row)
 	isTargetMissing := row.TargetPartition().Absent()
-	mayBeUndiscovered := isTargetMissing && minAgeMs(row) < row.Flow.TopicDiscoveryDeadlineMs()
+	mayBeUndiscovered := isTargetMissing && !links.IsTopicRefreshDue(row.Flow, minAgeMs(row))
 	hasNothingArrived := progress.Records > 0 && (isTargetMissing || row.TargetEnd().ValueOr(-1) == 0)
 	switch {
 	case progress.State == lag.Stalled && !mayBeUndiscovered:

@@ -160,7 +160,7 @@ func describeRounding(row flow.GroupPartition, rounding int64) string {
 	rules := f.PossibleReleases().SyncEmissionRules.All()
 	usesNewestSync := row.Checkpoint().OrZero().Downstream >= newest.Downstream
 	// From 3.7.0 on, an offset sync for the last records would have come with an offset flush.
-	hasMissedFlush := f.Model.SnapshotStartMs-newest.Time > f.OffsetFlushDeadlineMs()
+	hasMissedFlush := !links.IsSyncCurrent(f, newest.Time)
 	switch {
 	case rounding > lagMax && !usesNewestSync:
 		return "rounding to a distant offset sync"

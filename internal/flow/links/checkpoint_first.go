@@ -19,7 +19,7 @@ func judgeFirstCheckpoint(row flow.GroupPartition) Link {
 	case isOwed && wasAlwaysTranslatable(row):
 		return inDoubt("the group is assigned to a checkpoint task and its committed offset is translatable, but it has no " +
 			"checkpoint. Either its first commit is very recent, or the task writes no checkpoint (MM2D-214). One snapshot cannot show which")
-	case AwaitsFirstRound(f), mayBeUndiscovered, msSince(f, f.LastCheckpointTime()) <= f.CheckpointDeadlineMs():
+	case AwaitsFirstRound(f), mayBeUndiscovered, IsCheckpointCurrent(f, f.LastCheckpointTime()):
 		return Link{State: Waiting}
 	}
 	return unknown(snapshot.Undetermined("it has no checkpoint, and no other group has got one lately"))
@@ -36,7 +36,7 @@ func isFirstCheckpointOwed(row flow.GroupPartition) bool {
 	}
 	translation, state, _ := row.SimulateTranslation(row.SourceOffset().OrZero())
 	isTranslatable := state == snapshot.Known && translation.Known && !translation.Untranslatable && translation.TargetOffset >= 0
-	return isTranslatable && msSince(f, translation.Sync.Time) > f.CheckpointDeadlineMs()
+	return isTranslatable && !IsCheckpointCurrent(f, translation.Sync.Time)
 }
 
 // hasKeptItsCommit rules out a very recent commit.

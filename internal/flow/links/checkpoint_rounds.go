@@ -119,3 +119,8 @@ func HasWrittenCheckpointsSince(f *flow.Flow, at int64) bool {
 	}
 	return at > 0 && last > at+flow.DeadlineMarginMs && msSince(f, last) < f.CheckpointDeadlineMs()
 }
+
+// IsCheckpointCurrent reports whether a task that has something to write may have written no checkpoint since a time (Unix ms).
+func IsCheckpointCurrent(f *flow.Flow, at int64) bool {
+	return msSince(f, at) <= f.CheckpointDeadlineMs()
+}

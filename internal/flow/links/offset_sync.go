@@ -16,6 +16,8 @@ func OffsetSync(row flow.GroupPartition) Link {
 		return unknown(syncs.Reason())
 	case syncs.Absent():
 		return judgeFirstSync(row)
+	case MissedSync(row).Known():
+		return Link{State: Late}
 	case hasOutrunNewestSync(row):
 		return inDoubt("either traffic has just resumed, or offset syncs have stopped")
 	}
@@ -109,3 +111,6 @@ func areFirstSyncsArriving(f *flow.Flow) bool {
 		return isFirst && p.Oldest.Time > 0 && msSince(f, p.Oldest.Time) < f.OffsetFlushDeadlineMs()
 	})
 }
+
+// IsSyncCurrent reports whether a source task that goes on replicating may have written no offset sync since a time (Unix ms).
+func IsSyncCurrent(f *flow.Flow, at int64) bool { return msSince(f, at) <= f.OffsetFlushDeadlineMs() }

@@ -41,7 +41,7 @@ func IsCheckpointForgotten(row flow.GroupPartition) bool {
 func MayBeForgotten(row flow.GroupPartition) bool {
 	f := row.Flow
 	_, isStartKnown := f.LastCheckpointTaskStartTime()
-	isOld := msSince(f, row.CheckpointTime()) > f.CheckpointDeadlineMs()
+	isOld := !IsCheckpointCurrent(f, row.CheckpointTime())
 	return IsCheckpointForgotten(row) || !isStartKnown && isOld && isUncommittedBelowNewestSync(row)
 }
 
@@ -123,6 +123,6 @@ func IsBehindItsTask(row flow.GroupPartition) bool {
 		return false
 	}
 	return slices.ContainsFunc(flow.SyncsSinceLastRewind(row.SyncSummary().OrZero()), func(s syncstore.Sync) bool {
-		return s.Upstream > offset && msSince(f, s.Time) > f.CheckpointDeadlineMs()
+		return s.Upstream > offset && !IsCheckpointCurrent(f, s.Time)
 	})
 }

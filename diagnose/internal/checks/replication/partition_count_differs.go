@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -35,7 +36,7 @@ func findPartitionCountDifference(row flow.GroupPartition) check.Problem {
 	for _, partition := range source.Partitions {
 		firstRecordAt := partition.FirstRecordTime.OrZero()
 		isMissing := p.onSource > p.onTarget && int(partition.ID) >= p.onTarget
-		if isMissing && firstRecordAt > 0 && row.Flow.Model.SnapshotEndMs-firstRecordAt > row.Flow.TopicDiscoveryDeadlineMs() {
+		if isMissing && firstRecordAt > 0 && links.IsTopicRefreshDue(row.Flow, row.Flow.Model.SnapshotEndMs-firstRecordAt) {
 			p.overdue = &partition
 			break
 		}
