@@ -143,7 +143,7 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 		fd.Consequence = "The group gets no offsets on " + f.Target + ". After a failover, auto.offset.reset decides where it starts."
 		return
 	}
-	fd.Cause += fmt.Sprintf("its offset there stays at %s, but should advance to %d", targetOffsetText(p.row), p.blocked.offset)
+	fd.Cause += fmt.Sprintf("its offset there is %s, and MirrorMaker 2 would commit %d", targetOffsetText(p.row), p.blocked.offset)
 	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ". After a " +
 		"failover, the group continues from the offsets that its consumers on " + f.Target + " commit."
 }
