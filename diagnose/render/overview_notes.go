@@ -88,7 +88,7 @@ func (p *printer) describeOtherRows() (notes []string) {
 	isExcluded := func(row answer.Row) bool {
 		return row.Finding == nil && row.Effect == answer.NotSynced
 	}
-	if has(isExcluded) && !p.opts.Verbose && lead == nil {
+	if has(isExcluded) && !p.opts.Verbose && (lead == nil || lead.Severity < finding.Error) {
 		notes = append(notes, "If a failover needs what is excluded, --group NAME shows the fix.")
 	}
 	awaitsOffset := func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }
