@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -385,5 +386,17 @@ func TestCrashDoesNotVouchForAnOffsetThatMaySkip(t *testing.T) {
 	fixes := fmt.Sprint(r.Findings[0].Fixes)
 	if r.Findings[0].Code != 106 || strings.Contains(fixes, "skip nothing") || !strings.Contains(fixes, "homes") {
 		t.Errorf("%s has the fixes %s", r.Findings[0].CodeText, fixes)
+	}
+}
+
+// The group is a nightly job that lags behind a crash of MirrorMaker 2 and a move of the offset-syncs topic, and has no checkpoint.
+func TestOldTracesAreNotBlamedForALaggingJob(t *testing.T) {
+	translated, _ := Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/lived-in/job-translated-after-crash.json.gz"), Options{})
+	if s := translated.Summary; s.Verdict != finding.VerdictHealthy {
+		t.Errorf("after translate: %s: %s", s.Verdict, s.Text)
+	}
+	drilled, _ := Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/lived-in/job-run-on-target-after-crash.json.gz"), Options{})
+	if lead := drilled.Findings[0]; lead.Code != codes.TargetAheadOfCheckpoint || !strings.Contains(lead.Cause, "drill") {
+		t.Errorf("after a run on the target: %s: %s", lead.Code, lead.Cause)
 	}
 }

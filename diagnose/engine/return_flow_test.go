@@ -81,7 +81,7 @@ func TestReturnFlow(t *testing.T) {
 		{"idle would resume at offset 0", "dedicated", []change{notCompared, idleAt(a, 0)},
 			finding.VerdictUnknown, "", undecided},
 		{"idle is too far on a", "dedicated", []change{isStandby, notCompared, idleAt(a, 320)},
-			finding.VerdictBroken, "MM2D-206 MM2D-301", "idle would skip"},
+			finding.VerdictBroken, "MM2D-301 MM2D-303", "idle would skip"},
 		{"idle has gone on to consume on a", "dedicated", []change{isStandby, notCompared, idleAt(a, 320), ranOnA},
 			finding.VerdictBroken, "MM2D-301",
 			"is correct if the group has moved"},

@@ -208,6 +208,13 @@ func TestRewoundOffsetSync(t *testing.T) {
 			setSyncs(s, back(partitionSyncs(s.TakenAt, [2]int64{1099, 999}, [2]int64{900, 800}), [2]int64{940, 799}, [2]int64{900, 800}))
 			setSourceOffset(s, "a", "orders", 700)
 			checkpointAt(s, 650, 540, s.TakenAt-60*flows.Minute)
+			s.Clusters[1].Groups.OrZero()[0].Offsets = snapshot.KnownFact([]snapshot.CommittedOffset{})
+		}},
+		{name: "read again, that group has a safe offset", want: finding.Info, slug: "source-read-again", change: func(s *snapshot.Snapshot) {
+			setSyncs(s, back(partitionSyncs(s.TakenAt, [2]int64{1099, 999}, [2]int64{900, 800}), [2]int64{940, 799}, [2]int64{900, 800}))
+			setSourceOffset(s, "a", "orders", 700)
+			checkpointAt(s, 650, 540, s.TakenAt-60*flows.Minute)
+			s.Clusters[1].Groups.OrZero()[0].Offsets.OrZero()[0].Offset = 540
 		}},
 		{name: "read again, up to 3.4.0 only the newest sync counts anyway", version: "3.3.1", want: finding.Info, slug: "source-read-again", change: func(s *snapshot.Snapshot) {
 			setSyncs(s, back(partitionSyncs(s.TakenAt, [2]int64{1099, 999}, [2]int64{900, 800}), [2]int64{940, 799}, [2]int64{900, 800}))

@@ -76,8 +76,13 @@ func staysAtItsPace(row flow.GroupPartition, withinMs int64) bool {
 
 // ExceedsDuplicatesLimit reports whether a failover now may cause more duplicates than --max-duplicates, normal or not.
 func ExceedsDuplicatesLimit(row flow.GroupPartition) bool {
-	duplicates := Predict(row).Duplicates
-	return duplicates != nil && !duplicates.IsAtMost(row.Flow.Model.MaxDuplicates()) && !offsetbounds.KeepsUpWithinLimit(row)
+	model, duplicates := row.Flow.Model, Predict(row).Duplicates
+	if duplicates == nil || duplicates.IsAtMost(model.MaxDuplicates()) || offsetbounds.KeepsUpWithinLimit(row) {
+		return false
+	}
+	// The offset syncs give only a range, and translate has already chosen the best offset in it.
+	mayBeExact := duplicates.Min <= model.MaxDuplicates() && offsetbounds.HasItsTranslation(row)
+	return !mayBeExact || model.HasGivenDuplicatesLimit()
 }
 
 // willDuplicatesFitLimit reports whether the number of duplicates will be at most budget (--max-duplicates) once the

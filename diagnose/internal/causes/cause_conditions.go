@@ -234,6 +234,8 @@ func hasForgottenCheckpoint(row flow.GroupPartition) bool {
 	return links.IsCheckpointForgotten(row) && !row.Flow.Model.IsForMove // a move keeps the obstacle that operators accept by its ID
 }
 
+func lacksCheckpoint(row flow.GroupPartition) bool { return !row.Checkpoint().Known() }
+
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {
 	return row.Checkpoint().Known() && row.TargetOffset().Absent()
 }

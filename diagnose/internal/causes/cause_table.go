@@ -118,6 +118,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.GroupCoordinatorUnavailable, nil},
 	},
 	codes.OffsetBeforeOldestSync: {
+		{codes.TargetAheadOfCheckpoint, whenPartition(lacksCheckpoint)}, // its rewind sets the offset that is not translated
 		{codes.FlowNotFound, nil},
 		{codes.OffsetSyncsWrongAlias, nil},
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},

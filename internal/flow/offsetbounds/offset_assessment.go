@@ -148,6 +148,13 @@ func storedSafeOffset(row flow.GroupPartition, sourceOffset int64) (offset int64
 	return offset, ok
 }
 
+// HasItsTranslation reports whether the group's offset on the target is the one that a plan or journal has for its present commit.
+func HasItsTranslation(row flow.GroupPartition) bool {
+	return slices.ContainsFunc(storedProofsOf(row), func(p snapshot.StoredProof) bool {
+		return p.SourceOffset == row.SourceOffset().ValueOr(-1) && p.SafeOffset == row.TargetOffset().ValueOr(-1)
+	})
+}
+
 // HasStartedSafely reports whether a journal shows that the group had an offset on the target that skips nothing.
 func HasStartedSafely(row flow.GroupPartition) bool {
 	sourceOffset := row.SourceOffset().ValueOr(-1)

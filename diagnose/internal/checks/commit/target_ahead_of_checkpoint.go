@@ -31,7 +31,7 @@ var aheadOfCheckpoint = check.Check{
 func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	offset, hasOffset := row.TargetOffset().Value()
-	if !hasCheckpoint || !hasOffset || offsetbounds.StartsAtLogStart(row) {
+	if !hasOffset || offsetbounds.StartsAtLogStart(row) || !hasCheckpoint && !isPastItsRecords(row) {
 		return nil
 	}
 	isAbove := offset > checkpoint.Downstream
@@ -61,6 +61,12 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	_, p.isConsumingOnSource = row.PreviousSourceOffset()
 	p.isAtHome = p.isConsumingOnSource || residence.Of(row.Flow, row.Group).IsSurelyOnSource()
 	return p
+}
+
+// isPastItsRecords takes a group without a checkpoint, and reports whether its target offset is sure to be too high all the same.
+func isPastItsRecords(row flow.GroupPartition) bool {
+	failover, offset := outcome.Predict(row), row.TargetOffset().OrZero()
+	return failover.Outcome == finding.OutcomeSkipsRecords && failover.Obstacle == nil && offset > maxExactTargetOffset(row, offset)
 }
 
 // predatesRewind reports whether the group was rewound on the source after the checkpoint, and the target offset does
@@ -137,7 +143,7 @@ func (p offsetAhead) Finding() *finding.Finding {
 	switch {
 	case p.mayBeRight():
 		return &finding.Finding{Severity: finding.Info, Kind: check.KindHarmless}
-	case p.isConsumingOnSource && !p.isBeyondLogEnd(), outcome.SkipsAtHome(p.row):
+	case p.isConsumingOnSource && !p.isBeyondLogEnd(), outcome.SkipsAtHome(p.row), !p.row.Checkpoint().Known():
 		return &finding.Finding{Severity: finding.Error}
 	}
 	return &finding.Finding{Severity: finding.Warning}
@@ -145,7 +151,10 @@ func (p offsetAhead) Finding() *finding.Finding {
 
 func (p offsetAhead) Describe(fd *finding.Finding) {
 	row, f, checkpoint := p.row, p.row.Flow, p.row.Checkpoint().OrZero()
-	fd.Observed = finding.NamedValues{{Name: "T", Value: p.offset}, {Name: "C", Value: f.Model.FormatCheckpoint(checkpoint)}}
+	fd.Observed = finding.NamedValues{{Name: "T", Value: p.offset}}
+	if row.Checkpoint().Known() {
+		fd.AddEvidence("C", f.Model.FormatCheckpoint(checkpoint))
+	}
 	if offset, ok := row.SourceOffset().Value(); ok {
 		fd.AddEvidence("U", offset)
 	}
@@ -182,7 +191,7 @@ func (p offsetAhead) describeOffset() string {
 	switch {
 	case p.isBeyondLogEnd():
 		return fmt.Sprintf("%s, beyond the log end offset %d", has, p.logEnd)
-	case p.offset > p.exactAtMost && p.isAtHome:
+	case p.offset > p.exactAtMost && (p.isAtHome || !row.Checkpoint().Known()):
 		return fmt.Sprintf("%s, but belongs at %d or below", has, p.exactAtMost)
 	case p.predatesRewind:
 		return has
@@ -197,7 +206,7 @@ func (p offsetAhead) likelyReason() string {
 	switch {
 	case isOwnCommit && p.isAtHome:
 		return "Its own consumers committed it there, as after a failback or a drill"
-	case residence.MayHaveMoved(row) && (isOwnCommit || !p.mayBeRight()):
+	case residence.MayHaveMoved(row) && (isOwnCommit || !p.mayBeRight()), row.HasRunOnTarget() && !row.Checkpoint().Known() && !p.isAtHome:
 		return fmt.Sprintf("If it has moved to %s, the offset is right; after a drill, it skips records", f.Target)
 	case p.predatesRewind:
 		return fmt.Sprintf("The group was rewound on %s from at least %d to %d", f.Source, row.Checkpoint().OrZero().Upstream, row.SourceOffset().OrZero())

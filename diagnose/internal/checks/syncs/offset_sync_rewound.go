@@ -72,7 +72,9 @@ func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 	// difference up to 3.4.0, where it keeps only the newest one.
 	keepsMany := f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) != 0
 	lostItsMapping := r.UpstreamDecreased && sourceOffset < r.After.Upstream && keepsMany
-	if lostItsMapping && (!hasCheckpoint || checkpoint.Upstream < sourceOffset) {
+	// MirrorMaker 2 commits no offset beyond the rewind for a group that is before it. A consumer on the target does.
+	hasReadPastRewind := !r.DownstreamDecreased && row.TargetOffset().ValueOr(-1) > r.After.Downstream
+	if lostItsMapping && !hasReadPastRewind && (!hasCheckpoint || checkpoint.Upstream < sourceOffset) {
 		return true
 	}
 	if !r.DownstreamDecreased {
