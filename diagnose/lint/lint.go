@@ -131,6 +131,7 @@ var setupRules = []func(*setup) problems{
 	findDisagreeingAliases,
 	findWorkerFileCollisions,
 	findMissingBootstrapServers,
+	findCheckpointsOfTarget,
 	findUnusableCredentials,
 	findOverwrittenCredentials,
 	findTranslationBugs,

@@ -71,6 +71,7 @@ var lintRules = map[Slug]LintRule{
 	slugs.ReplicationFactorRefused:   {NoEdit, NoEdit, noTraits, nil},
 	slugs.ReplicationFactorTooHigh:   {NoEdit, NoEdit, AboutValue, nil},
 	slugs.ReplicationStalled:         {NoEdit, NoEdit, HarmsLater | UnseenOnClusters, nil},
+	slugs.SameCluster:                {NoEdit, NoEdit, HarmsLater | UnseenOnClusters, nil},
 	slugs.SecretsInline:              {NoEdit, NoEdit, noTraits, nil},
 	slugs.SeparatorInAlias:           {NoEdit, NoEdit, noTraits, nil},
 	slugs.SeparatorMismatch:          {NoEdit, NoEdit, OnlyOffsets, codesOfNamingMismatch},

@@ -191,7 +191,7 @@ func (o *Config) openConnectorCluster(s *Session, inputs *input.LoadedFiles, ms 
 		writtenKey = func(key string) string { return prefix + key }
 	}
 	var props []security.Property
-	for _, m := range withMalformedLoginsLast(ms, prefix) {
+	for _, m := range withMalformedLoginsLast(withSourceConnectorsFirst(ms), prefix) {
 		if m.SourceAlias() != f.Source || m.TargetAlias() != f.Target {
 			continue
 		}
@@ -222,4 +222,11 @@ func (o *Config) openConnectorCluster(s *Session, inputs *input.LoadedFiles, ms 
 		return collect.Cluster{Alias: alias, Bootstrap: addrs, UsesMM2Credentials: true, ConnectFailure: failure}, nil
 	}
 	return cluster, err
+}
+
+// withSourceConnectorsFirst lets the connectors that replicate the records say where a flow's clusters are.
+func withSourceConnectorsFirst(ms []collect.MirrorConnector) []collect.MirrorConnector {
+	isSource := func(m collect.MirrorConnector) bool { return m.Class == conf.SourceConnector.String() }
+	isOther := func(m collect.MirrorConnector) bool { return !isSource(m) }
+	return append(slices.DeleteFunc(slices.Clone(ms), isOther), slices.DeleteFunc(slices.Clone(ms), isSource)...)
 }
