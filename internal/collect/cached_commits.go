@@ -14,8 +14,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// commitCache keeps the scans of each cluster's __consumer_offsets. All snapshots need the same of that topic, the newest
-// record of each key, so its other records are not kept.
+// commitCache keeps the scans of each cluster's __consumer_offsets. All snapshots need the same of that topic, a summary
+// of each key, so its records are not kept.
 type commitCache struct {
 	now       func() time.Time
 	mu        sync.Mutex

@@ -167,6 +167,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 			reader.checkpointed = groupsCheckpointedOn(cl, flows, s.UnselectedFlows)
 			cl.readCommitTimes(ctx, c.InternalTopics.commits, reader)
 		})
+		c.dateJobsOnSources(ctx, flows, s.StartedAt)
 	})
 	var storage sync.WaitGroup
 	isLocal := make([]map[string]bool, len(flows))

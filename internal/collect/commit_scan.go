@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -19,7 +18,7 @@ import (
 )
 
 // __consumer_offsets can hold gigabytes: each of its 50 partitions has an active segment of up to 100 MB
-// (offsets.topic.segment.bytes) that is not compacted. Only the newest record of a key counts, so a partition is read
+// (offsets.topic.segment.bytes) that is not compacted. The newest records of a key count most, so a partition is read
 // backwards, in windows. Whatever has been found is then valid, wherever the read ends.
 
 // commitBudget limits the key and value bytes that a snapshot reads from a cluster's __consumer_offsets. The first three
@@ -53,10 +52,18 @@ const (
 
 var errCommitBudget = errors.New("the topic is too large, so only its newest records were read; with --group, the read goes further back")
 
-// groupRecords holds the newest record of each of a group's keys.
+// groupRecords holds what was read of each of a group's keys.
 type groupRecords struct {
-	commits map[kafka.TopicPartition]wire.OffsetCommitRecord
+	commits map[kafka.TopicPartition]commitHistory
 	state   *wire.GroupStateRecord
+}
+
+// addNewer adds records that follow those which were added before.
+func (r *groupRecords) addNewer(p kafka.TopicPartition, newer commitHistory) {
+	if older, exists := r.commits[p]; exists {
+		newer = older.followedBy(newer)
+	}
+	r.commits[p] = newer
 }
 
 // lacksTimesOf reports whether a commit time of the group, or the time of its state, is still to be found.
@@ -78,16 +85,18 @@ type recordsByGroup map[string]*groupRecords
 // include returns a group's records, which it adds if there are none yet.
 func (r recordsByGroup) include(id string) *groupRecords {
 	if r[id] == nil {
-		r[id] = &groupRecords{commits: map[kafka.TopicPartition]wire.OffsetCommitRecord{}}
+		r[id] = &groupRecords{commits: map[kafka.TopicPartition]commitHistory{}}
 	}
 	return r[id]
 }
 
-// addOlder adds the keys that only the preceding range has. older must not be used afterwards.
+// addOlder adds the records of the preceding range. older must not be used afterwards.
 func (r recordsByGroup) addOlder(older recordsByGroup) {
 	for id := range older {
 		newer := r.include(id)
-		maps.Copy(older[id].commits, newer.commits)
+		for p, history := range newer.commits {
+			older[id].addNewer(p, history)
+		}
 		newer.commits, newer.state = older[id].commits, cmp.Or(newer.state, older[id].state)
 	}
 }
@@ -181,7 +190,7 @@ func (r *commitReader) readWindow(ctx context.Context, s *commitScan, openScans 
 	found := recordsByGroup{}
 	handlers := wire.ConsumerOffsetsHandlers{
 		OnCommit: func(c wire.OffsetCommitRecord) {
-			found.include(c.Group).commits[kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}] = c
+			found.include(c.Group).addNewer(kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}, historyOf(c))
 		},
 		OnGroupState: func(state wire.GroupStateRecord) { found.include(state.Group).state = &state },
 	}

@@ -68,9 +68,12 @@ func (r *groupRecords) setTimesOf(g *snapshot.Group) {
 	offsets := g.Offsets.OrZero()
 	for i := range offsets {
 		o := &offsets[i]
-		commit, isFound := r.commits[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}]
+		history, isFound := r.commits[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}]
+		if g.ProtocolType == "" {
+			o.Series = history.recentSeries()
+		}
 		// A record with another offset was written after OffsetFetch, and does not tell the time of this one.
-		if isFound && !commit.Tombstone && commit.Offset == o.Offset {
+		if commit := history.newest; isFound && !commit.Tombstone && commit.Offset == o.Offset {
 			o.Time, o.Expires = commit.Time, commit.Expires
 		}
 	}
@@ -82,9 +85,9 @@ func (r *groupRecords) setTimesOf(g *snapshot.Group) {
 // tombstones returns the removed offsets, sorted, without those that OffsetFetch still returned.
 func (r *groupRecords) tombstones(current []snapshot.CommittedOffset) []snapshot.OffsetTombstone {
 	removedAt := map[kafka.TopicPartition]int64{}
-	for p, commit := range r.commits {
-		if commit.Tombstone {
-			removedAt[p] = commit.Time
+	for p, history := range r.commits {
+		if history.newest.Tombstone {
+			removedAt[p] = history.newest.Time
 		}
 	}
 	for i := range current {
@@ -177,6 +180,40 @@ func (c *collector) addTimedGroups(cl *cluster, into map[string]*snapshot.Group)
 	for i := range groups {
 		if _, isWanted := slices.BinarySearch(wanted, groups[i].ID); isWanted && len(groups[i].Offsets.OrZero()) > 0 {
 			into[groups[i].ID] = &groups[i]
+		}
+	}
+}
+
+// dateJobsOnSources reads when the groups that use assign() on a target last committed on its source. They have no members,
+// so nothing else tells a job that has moved from one that runs on both clusters.
+func (c *collector) dateJobsOnSources(ctx context.Context, flows []snapshot.Flow, nowMs int64) {
+	for _, src := range c.clusters {
+		isRunning := map[string]bool{}
+		for i := range flows {
+			if dst := c.byAlias[flows[i].Target]; dst != nil && flows[i].Source == src.Alias {
+				dst.addRunningJobs(isRunning, nowMs)
+			}
+		}
+		reader := &commitReader{client: src.Client, groups: map[string]*snapshot.Group{}, budget: defaultCommitBudget}
+		groups := src.out.Groups.OrZero()
+		for i := range groups {
+			if isRunning[groups[i].ID] && groups[i].ProtocolType == "" {
+				reader.groups[groups[i].ID] = &groups[i]
+			}
+		}
+		src.readCommitTimes(ctx, c.InternalTopics.commits, reader)
+	}
+}
+
+// addRunningJobs adds the groups without members whose consumers have committed lately.
+func (cl *cluster) addRunningJobs(into map[string]bool, nowMs int64) {
+	groups := cl.targetGroups()
+	for i := range groups {
+		offsets := groups[i].Offsets.OrZero()
+		for n := range offsets {
+			if series := offsets[n].Series; series.IsOfConsumer() && nowMs-series.Last <= 2*snapshot.MaxCommitPauseMs {
+				into[groups[i].ID] = true
+			}
 		}
 	}
 }

@@ -14,7 +14,8 @@ import (
 // setting has not taken effect (3), that records were found to be missing (4), the stored offsets from a partial read (5),
 // drills, disputed moves and offline brokers (6), the records that a failover has left behind (7), the stored tasks of
 // a disabled flow (8), the traces of a change of direction and of a source topic that has since lost its first records (9),
-// or the records that were counted at a gap, and those that the target has deleted too early (10).
+// or the records that were counted at a gap, those that the target has deleted too early, and the commits that MirrorMaker 2
+// has replaced (10).
 const SchemaVersion = 10
 
 // Snapshot is the state of all clusters and flows at one time. So that no value is newer than the data it was derived from, the read
@@ -334,4 +335,6 @@ type CommittedOffset struct {
 	Metadata    string `json:"metadata,omitempty"`
 	Time        int64  `json:"time,omitempty"`    // commit timestamp (ms) from __consumer_offsets; 0 if unknown
 	Expires     int64  `json:"expires,omitempty"` // expiry time (ms) requested by an OffsetCommit older than v5; 0 if unknown
+	// Series is read only for a group that has never had members on the cluster.
+	Series *CommitSeries `json:"series,omitempty"`
 }

@@ -27,6 +27,8 @@ type OffsetCommitRecord struct {
 	Tombstone bool
 	// ProducerID is that of the transaction in which the offset was committed (KIP-98), or -1.
 	ProducerID int64
+	// LeaderEpoch is negative if none was committed (KIP-320).
+	LeaderEpoch int32
 }
 
 // GroupStateRecord is a classic group's metadata record from __consumer_offsets: when the group entered its current state (ms, broker clock) and
@@ -157,7 +159,7 @@ func decodeCommit(r *kafka.Record) (OffsetCommitRecord, bool) {
 		return OffsetCommitRecord{}, false
 	}
 	out := OffsetCommitRecord{Group: k.Group, Topic: k.Topic, Partition: k.Partition, Time: r.Timestamp, Tombstone: r.Value == nil}
-	out.ProducerID = r.ProducerID
+	out.ProducerID, out.LeaderEpoch = r.ProducerID, kafka.NoLeaderEpoch
 	if out.Tombstone {
 		return out, true
 	}
@@ -166,6 +168,9 @@ func decodeCommit(r *kafka.Record) (OffsetCommitRecord, bool) {
 		return OffsetCommitRecord{}, false
 	}
 	out.Offset, out.Time = v.Offset, v.CommitTimestamp
+	if v.Version >= 3 {
+		out.LeaderEpoch = v.LeaderEpoch
+	}
 	if v.ExpireTimestamp > 0 {
 		out.Expires = v.ExpireTimestamp
 	}

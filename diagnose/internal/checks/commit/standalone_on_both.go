@@ -2,7 +2,6 @@ package commit
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -14,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -24,19 +24,50 @@ var standaloneOnBoth = check.Check{
 	SplitBy: finding.PerGroup,
 }.OnGroup(findStandaloneOnBoth)
 
-// findStandaloneOnBoth looks for a commit on the target that is a consumer's, or was ahead of the source, as no translation ever is.
+// findStandaloneOnBoth looks for a consumer's series of commits on the target. Without one, it goes by the newest commit, if that
+// is a consumer's, or was ahead of the source, as no translation ever is.
 func findStandaloneOnBoth(f *flow.Flow, group string) check.Problem {
-	if f.Src.GroupHasRun(group) || f.IsGroupOffsetSyncOn() == tristate.No {
+	if f.Src.GroupHasRun(group) || f.Dst.GroupHasRun(group) {
 		return nil
 	}
-	rows := f.PartitionsOfGroup(group)
-	i := slices.IndexFunc(rows, func(row flow.GroupPartition) bool {
-		return hasFreshCommitWithoutMembers(row) && (isCommittedByConsumersOfBoth(row) || wasJustOvertaken(row) || hasRisenFromAhead(row))
-	})
-	if i < 0 {
-		return nil
+	for _, row := range check.RowsWhere(f.PartitionsOfGroup(group), flow.GroupPartition.KnownToPassCheckpointFilters) {
+		commit := row.TargetCommit().OrZero()
+		switch series := commit.Series; {
+		case series.IsOfConsumer() && isRunningOnTarget(row, series) && isRunningOnSource(row, series):
+			return standaloneOnTarget{row, series.Offset, series.Last, signOf(series)}
+		case series.IsOfConsumer() && series.HasEpoch: // the job has stopped on one of the clusters
+		case f.IsGroupOffsetSyncOn() == tristate.No, !hasFreshCommitWithoutMembers(row): // without the sync, a tool is expected to commit
+		case residence.TargetAuthor(row).Is(committer.EpochWriter) && isLedBySource(row):
+			return standaloneOnTarget{row, commit.Offset, commit.Time, signOfEpoch}
+		case wasJustOvertaken(row), hasRisenFromAhead(row):
+			return standaloneOnTarget{row, commit.Offset, commit.Time, "ahead of " + f.Source}
+		}
 	}
-	return standaloneOnTarget{rows[i]}
+	return nil
+}
+
+// isRunningOnTarget reports whether the series goes on, whoever has committed last.
+func isRunningOnTarget(row flow.GroupPartition, series *snapshot.CommitSeries) bool {
+	f := row.Flow
+	drill := f.Drills.On(f.Target, row.Group)
+	isOfEndedDrill := drill != nil && drill.HasEnded && drill.WrittenAt >= series.Last
+	mayBeTranslation := !series.HasEpoch && (f.MayExtrapolate() || matchesOffsetSync(row, series.Offset)) // KAFKA-19794
+	return isWithinPause(f, series, series.Last) && !isOfEndedDrill && !mayBeTranslation
+}
+
+// isRunningOnSource reports whether the job has gone on committing on the source, as one that has moved has not. A commit without
+// the job's leader epoch may be that of the opposite flow.
+func isRunningOnSource(row flow.GroupPartition, onTarget *snapshot.CommitSeries) bool {
+	commit := row.Flow.Src.CommittedOffset(row.Group, row.Topic, row.Part).OrZero()
+	if commit.Time == 0 || onTarget.HasEpoch && commit.LeaderEpoch < 0 {
+		return isLedBySource(row)
+	}
+	return commit.Time > onTarget.First && isWithinPause(row.Flow, onTarget, commit.Time)
+}
+
+// isWithinPause reports whether a job that commits at the pace of the series may still run, if it last committed at the given time.
+func isWithinPause(f *flow.Flow, series *snapshot.CommitSeries, at int64) bool {
+	return f.Model.SnapshotStartMs-at <= max(links.MaxTransientStateMs, series.IntervalMs()*3/2)
 }
 
 // hasFreshCommitWithoutMembers reports whether a group that has never had members has just been committed on the target,
@@ -53,13 +84,11 @@ func hasFreshCommitWithoutMembers(row flow.GroupPartition) bool {
 	return !mayBeSynced && !offsetbounds.IsTargetOffsetProved(row) && !offsetbounds.IsTargetOffsetConfirmed(row)
 }
 
-// isCommittedByConsumersOfBoth goes by the leader epoch (KIP-320), which most consumers commit, and mm2doctor only with --stamp-epoch.
-// A job that has just moved has a new checkpoint too, but is ahead of the source.
-func isCommittedByConsumersOfBoth(row flow.GroupPartition) bool {
+// isLedBySource goes by the checkpoint. A job that has just moved has a new one too, but is ahead of the source.
+func isLedBySource(row flow.GroupPartition) bool {
 	f := row.Flow
 	hasNewCheckpoint := f.Model.SnapshotStartMs-row.CheckpointTime() <= f.CheckpointDeadlineMs()
-	isLedBySource := hasNewCheckpoint && !isAheadOf(row, row.SourceOffset().ValueOr(-1)) && !residence.HasMoved(row)
-	return residence.TargetAuthor(row).Is(committer.EpochWriter) && isLedBySource
+	return hasNewCheckpoint && !isAheadOf(row, row.SourceOffset().ValueOr(-1)) && !residence.HasMoved(row)
 }
 
 // wasJustOvertaken reports whether the target offset is safe now, but is past the source offset of a later checkpoint. One
@@ -84,18 +113,28 @@ func isAheadOf(row flow.GroupPartition, sourceOffset int64) bool {
 	return isEndKnown && offset <= end && sourceOffset >= 0 && offset > offsetbounds.Of(row, sourceOffset).High && !offsetbounds.MayPassOnlyCompacted(row)
 }
 
-type standaloneOnTarget struct{ row flow.GroupPartition }
+const signOfEpoch = "with a leader epoch, as consumers commit"
+
+func signOf(series *snapshot.CommitSeries) string {
+	if series.HasEpoch {
+		return signOfEpoch
+	}
+	return fmt.Sprintf("the last of %d commits that lowered it", series.Count)
+}
+
+// standaloneOnTarget has the job's last commit on the target, which MirrorMaker 2 may have replaced.
+type standaloneOnTarget struct {
+	row          flow.GroupPartition
+	offset, time int64
+	sign         string // what shows that it is the job's
+}
 
 func (p standaloneOnTarget) Finding() *finding.Finding {
-	row, f, commit := p.row, p.row.Flow, p.row.TargetCommit().OrZero()
-	sign := "ahead of " + f.Source
-	if isCommittedByConsumersOfBoth(row) {
-		sign = "with a leader epoch, as consumers commit"
-	}
+	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
 		Severity: finding.Warning,
 		Cause: fmt.Sprintf("%s also runs on %s, with assign(), unless a tool set its offsets: offset %d for %s-%d was committed there %s, %s",
-			row.Group, f.Target, commit.Offset, row.Topic, row.Part, flow.FormatTimeAgo(f.Model.SnapshotEndMs, commit.Time), sign),
+			row.Group, f.Target, p.offset, row.Topic, row.Part, flow.FormatTimeAgo(f.Model.SnapshotEndMs, p.time), p.sign),
 		Consequence: "Both clusters process the same records. A failover skips records whenever " + f.Target + " has committed last.",
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())
