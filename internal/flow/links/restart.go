@@ -41,7 +41,7 @@ func IsCheckpointForgotten(row flow.GroupPartition) bool {
 func MayBeForgotten(row flow.GroupPartition) bool {
 	f := row.Flow
 	_, isStartKnown := f.LastCheckpointTaskStartTime()
-	isOld := msSince(f, row.CheckpointTime()) > f.CheckpointDeadlineMs()
+	isOld := !IsCheckpointCurrent(f, row.CheckpointTime())
 	return IsCheckpointForgotten(row) || !isStartKnown && isOld && isUncommittedBelowNewestSync(row)
 }
 
@@ -78,8 +78,13 @@ func hasJustReachedLoadedSync(row flow.GroupPartition) bool {
 		return false
 	}
 	loaded, _ := LoadedSync(row)
-	consumedSince, lag := commit-loaded.Upstream, syncs.Newest.Upstream-commit
-	return consumedSince < lag
+	consumed, produced := commit-loaded.Upstream, syncs.Newest.Upstream-loaded.Upstream
+	if consumed < produced-consumed {
+		return true
+	}
+	// A group that is closer to the end consumes at about the pace of its producers.
+	passedMsAgo := float64(syncs.Newest.Time-loaded.Time) * float64(consumed) / float64(max(produced, 1))
+	return produced > 0 && passedMsAgo <= float64(f.CheckpointRound().Ms()+commitDeadlineMs(f))
 }
 
 // commitsOnlyLastRound holds up to 3.4.0, where each round replaces all checkpoints in the task's memory (KAFKA-12468).
@@ -118,6 +123,6 @@ func IsBehindItsTask(row flow.GroupPartition) bool {
 		return false
 	}
 	return slices.ContainsFunc(flow.SyncsSinceLastRewind(row.SyncSummary().OrZero()), func(s syncstore.Sync) bool {
-		return s.Upstream > offset && msSince(f, s.Time) > f.CheckpointDeadlineMs()
+		return s.Upstream > offset && !IsCheckpointCurrent(f, s.Time)
 	})
 }
