@@ -69,6 +69,48 @@ func TestJobThatHasJustMovedDoesNotRunOnBothClusters(t *testing.T) {
 	}
 }
 
+// jobOnBoth has a job that uses assign() on the source, and from the end of the warm-up also on the target.
+func jobOnBoth() (*flows.Scenario, flows.App) {
+	job := flows.App{Group: "sessions", Kind: flows.Assigning, Topics: []string{"orders"}}
+	s := flows.DrawWith(nil, 1)
+	s.Release, s.Apps = "3.9.1", []flows.App{job}
+	s.Plantings = []flows.Planting{{Cause: flows.CauseNamed("an assign() job also runs on the target"), At: s.WarmUp, App: job}}
+	return s, job
+}
+
+func TestJobOnBothClustersIsNamedWhoeverHasCommittedLast(t *testing.T) {
+	for _, seed := range pace.Sample([]uint64{100015, 100218, 100224, 100526, 100630, 100641, 100665}, 3) {
+		s := flows.Draw(seed)
+		for _, delay := range flows.LookDelays {
+			if got := screenAt(t, s, s.PlantedAt()+delay, s.OwnInput()); got.exitCode == 0 || !got.hasCode(codes.GroupActiveOnBoth) {
+				t.Errorf("seed %d after %s: want %s, and no exit code 0:\n%s", seed, delay, codes.GroupActiveOnBoth, got.text)
+			}
+		}
+	}
+}
+
+func TestJobThatNoLongerRunsOnBothClusters(t *testing.T) {
+	for name, c := range map[string]struct {
+		end   func(o flows.Operator, group string)
+		after time.Duration
+	}{
+		"stopped on the target": {func(o flows.Operator, group string) { o.StopApp(flows.Target, group) }, 70 * time.Second},
+		"stopped on the source": {func(o flows.Operator, group string) { o.StopApp(flows.Source, group) }, 70 * time.Second},
+		"its offsets are deleted after a drill": {func(o flows.Operator, group string) {
+			o.StopApp(flows.Target, group)
+			o.DeleteTargetOffsets(group)
+		}, 5 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, job := jobOnBoth()
+			end := flows.Action{At: s.PlantedAt() + 3*time.Minute, Do: func(o flows.Operator) { c.end(o, job.Group) }}
+			if got := screenAt(t, s, end.At+c.after, s.OwnInput(), end); got.hasCode(codes.GroupActiveOnBoth) {
+				t.Errorf("want no %s:\n%s", codes.GroupActiveOnBoth, got.text)
+			}
+		})
+	}
+}
+
 func TestExcludedGroupWhoseLastCommitHasNoCheckpoint(t *testing.T) {
 	app := flows.App{Group: "rate-cache", Kind: flows.Running, Topics: []string{"profiles"}}
 	s := flows.DrawWith(nil, 1)
@@ -100,12 +142,9 @@ func TestRunningGroupIsLeftToPassTheGapOfARecreatedTopic(t *testing.T) {
 var knownFalseExit0 = map[uint64]bool{
 	100529: false, // records did not arrive, beside a warning of duplicates
 	100539: false, // a topic was dropped, and its offset syncs were in a topic that is no longer used
-	100015: true,  // MirrorMaker 2 has just replaced the commit of a job that also runs on the target
-	100218: true,
-	100526: true,
 	100399: false, // a refused commit that is not yet overdue
 	100826: false,
-	100673: true, // with two addresses, a lagging group's checkpoint that has been frozen for three minutes
+	100673: false, // with two addresses, a lagging group's checkpoint that had been frozen for three minutes
 }
 
 func TestKnownFalseExitCodes0(t *testing.T) {

@@ -30,7 +30,7 @@ func findStandaloneOnBoth(f *flow.Flow, group string) check.Problem {
 	if f.Src.GroupHasRun(group) || f.Dst.GroupHasRun(group) {
 		return nil
 	}
-	for _, row := range check.RowsWhere(f.PartitionsOfGroup(group), flow.GroupPartition.KnownToPassCheckpointFilters) {
+	for _, row := range check.RowsWhere(f.PartitionsOfGroup(group), isMeantToFailOver) {
 		commit := row.TargetCommit().OrZero()
 		switch series := commit.Series; {
 		case series.IsOfConsumer() && isRunningOnTarget(row, series) && isRunningOnSource(row, series):
@@ -44,6 +44,11 @@ func findStandaloneOnBoth(f *flow.Flow, group string) check.Problem {
 		}
 	}
 	return nil
+}
+
+// isMeantToFailOver includes a topic that the filters have lost since its last checkpoint.
+func isMeantToFailOver(row flow.GroupPartition) bool {
+	return row.KnownToPassCheckpointFilters() || row.Checkpoint().Known() && row.GroupFilterDecision().Passes
 }
 
 // isRunningOnTarget reports whether the series goes on, whoever has committed last.
