@@ -3,8 +3,6 @@ package outcome
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -38,8 +36,8 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 		start.Why, start.DueSeconds = describeUndatedBacklog(row), 0
 		return finding.OutcomeUnknown, &start
 	}
-	if start.Stalled {
-		start.Why += stallReason(row)
+	if start.Stalled && activity.StatusOf(f).IsProcessMissing() {
+		start.Why += "; MirrorMaker 2 may be stopped, frozen or restarting"
 	}
 
 	lastWork := lastSignOfWork(row)
@@ -69,21 +67,6 @@ func isOffsetUnderWay(row flow.GroupPartition) bool {
 // only sign of replication is a growing partition, and --group may select none that could grow.
 func awaitsTopicOnConnect(row flow.GroupPartition) bool {
 	return row.TargetPartition().Absent() && activity.IsRunningOnConnect(row.Flow)
-}
-
-// stallReason returns what is known about why pending work of the flow does not get done, as the end of a sentence.
-func stallReason(row flow.GroupPartition) string {
-	f := row.Flow
-	if activity.StatusOf(f).IsProcessMissing() {
-		return "; MirrorMaker 2 may be stopped, frozen or restarting"
-	}
-	var reason string
-	for _, key := range slices.Sorted(maps.Keys(ConnectorOfInterval)) {
-		if seconds := f.SecondsSetting(ConnectorOfInterval[key], key, 0); 2*seconds*1000 > lag.MaxPendingMs {
-			reason += fmt.Sprintf("; %s is %d", key, seconds)
-		}
-	}
-	return reason
 }
 
 // ConnectorOfInterval has the intervals of the jobs that a failover depends on, and the connector that runs each.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
@@ -185,7 +186,16 @@ func KafkaFix(text string, wait int64, steps ...Step) []Fix {
 
 // NextCommitWaitMs returns the milliseconds that a running checkpoint connector may need to write and commit a new
 // checkpoint.
-func NextCommitWaitMs(f *flow.Flow) int64 { return f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs() }
+// An interval that in effect turns its job off counts with its default, to which a fix sets it (MM2D-610).
+func NextCommitWaitMs(f *flow.Flow) int64 {
+	waitFor := func(key string, deadlineMs int64) int64 {
+		if lag.IsInEffectOff(f.SecondsSetting(flow.CheckpointConnectorClass, key, 0)) {
+			return 2*1000*flow.DefaultCheckpointIntervalSeconds + flow.DeadlineMarginMs
+		}
+		return deadlineMs
+	}
+	return waitFor(mm2.KeyEmitCheckpointsInterval, f.CheckpointDeadlineMs()) + waitFor(mm2.KeySyncGroupOffsetsInterval, f.GroupSyncDeadlineMs())
+}
 
 // RestartToFirstCommitMs returns the milliseconds from a connector's start until its first checkpoints are committed.
 func RestartToFirstCommitMs(f *flow.Flow) int64 { return f.TaskStartupMs() + NextCommitWaitMs(f) }

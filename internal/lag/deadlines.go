@@ -33,3 +33,6 @@ func NewDeadlines(flushMs, discoveryMs, fetchWaitMs int64) Deadlines {
 		DiscoveryMs:  min(discoveryMs, MaxPendingMs),
 	}
 }
+
+// IsInEffectOff reports whether a job's interval is too long to wait for. Its deadline is two intervals.
+func IsInEffectOff(intervalSeconds int64) bool { return intervalSeconds > MaxPendingMs/2/1000 }

@@ -47,8 +47,12 @@ var codesBySetting = map[string][]finding.Code{
 	"replication.policy.internal.topic.separator.enabled": {
 		codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing,
 	},
-	"source.cluster.alias": codesOfAlias,
-	"target.cluster.alias": codesOfAlias,
+	mm2.KeyRefreshTopics:            {codes.LatencyBudget},
+	mm2.KeyRefreshGroups:            {codes.LatencyBudget},
+	mm2.KeyEmitCheckpointsInterval:  {codes.LatencyBudget},
+	mm2.KeySyncGroupOffsetsInterval: {codes.LatencyBudget},
+	"source.cluster.alias":          codesOfAlias,
+	"target.cluster.alias":          codesOfAlias,
 }
 
 // Settings that decide the same thing can cause the same problems.

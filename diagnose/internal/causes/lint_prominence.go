@@ -73,12 +73,15 @@ func isAboutHeaders(f *finding.Finding) bool {
 	return isOfConverter && strings.HasSuffix(f.Subject.Key, mm2.KeyHeaderConverter)
 }
 
-// disablesAJob reports whether the lint finding is about a negative interval of a job that a failover depends on. The
-// scheduler of a connector then never runs that job again.
+// disablesAJob reports whether the lint finding is about an interval of a job that a failover depends on, and that is negative
+// or was meant in milliseconds. The scheduler of a connector then never runs that job again, or only after hours.
 func (l *lintFinding) disablesAJob() bool {
 	f, key := l.candidate.subject.Flow, l.original.Setting
 	connector, isNeeded := outcome.ConnectorOfInterval[key]
-	return isNeeded && f != nil && strings.HasPrefix(strings.TrimSpace(f.Setting(connector, key).OrZero().Value), "-")
+	if !isNeeded || f == nil {
+		return false
+	}
+	return l.original.Slug == slugs.IntervalUnitSuspect || strings.HasPrefix(strings.TrimSpace(f.Setting(connector, key).OrZero().Value), "-")
 }
 
 // IsUnintendedSetting reports whether a finding is about a setting that does not do what its author wanted, unseen by any offset.

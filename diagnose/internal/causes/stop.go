@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -141,7 +142,7 @@ func (c *candidate) stopsFlow() bool {
 	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
 		return fd.Severity == finding.Error
 	}
-	return breakageOf[fd.Code].reach == stops || fd.Kind == syncs.KindPolicyChanged
+	return breakageOf[fd.Code].reach == stops || fd.Kind == syncs.KindPolicyChanged || fd.Kind == worker.KindFreezesAllGroups
 }
 
 // groupsAtHome returns the groups that may consume on the source again, and rely on what has stopped for their offsets. known may be nil.

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -82,7 +83,8 @@ func (p partitionCounts) Finding() *finding.Finding {
 	case missing < 0:
 		fd.Cause = "the target topic has more partitions than the source topic; the extra partitions stay empty"
 	case p.overdue == nil:
-		fd.IsAwaited = len(f.GroupsOnPartition(row.Topic, int32(p.onTarget))) > 0
+		isWorthWaiting := !lag.IsInEffectOff(topicRefreshSeconds(f)) // otherwise the interval is the cause (MM2D-610)
+		fd.IsAwaited = isWorthWaiting && len(f.GroupsOnPartition(row.Topic, int32(p.onTarget))) > 0
 		fd.Cause = fmt.Sprintf("partition %d of %s does not exist on %s yet; MirrorMaker 2 adds partitions at its next topic refresh (%d s)%s",
 			p.onTarget, row.TargetTopicName, f.Target, topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
 	default:

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
 var latency = check.Check{
@@ -36,6 +37,9 @@ func findLongDelay(f *flow.Flow) check.Problem {
 	}
 	if d.syncsGroups {
 		d.intervals = append(d.intervals, checkpointInterval(f, mm2.KeySyncGroupOffsetsInterval, 60))
+	}
+	if longest := d.longest(); longest.key != mm2.KeyFlushInterval && lag.IsInEffectOff(longest.seconds) && len(f.GroupPartitions) > 0 {
+		return nil // findFrozenRow reports the groups that it harms
 	}
 	// A user who has shortened one interval probably expects a short delay, and should be told that the intervals add
 	// up. This is reported only for pasted output, because on live clusters mm2doctor measures the delay.

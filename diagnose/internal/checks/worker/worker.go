@@ -14,7 +14,7 @@ import (
 
 // Checks detect problems of the processes that run MirrorMaker 2, and of the services that they depend on.
 var Checks = []check.Check{
-	configDrift, disabledFlow, storm, latency, slowRound, storeLoad, clocks, coordinator, podNotRunning, applicationACLs, storageTopics,
+	configDrift, disabledFlow, storm, latency, longInterval, slowRound, storeLoad, clocks, coordinator, podNotRunning, applicationACLs, storageTopics,
 }
 
 // HealthChecks detect a stopped source connector, undecodable internal records and unsupported group IDs.

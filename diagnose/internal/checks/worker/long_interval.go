@@ -1,0 +1,135 @@
+package worker
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+var longInterval = check.Check{
+	Code:        codes.LatencyBudget,
+	Granularity: finding.PerGroupPartition,
+	Applies:     func(_ *flow.Model, s flow.CheckSubject) bool { return len(jobsInEffectOff(s.Flow)) > 0 },
+}.OnRow(findFrozenRow)
+
+// KindFreezesAllGroups is the Kind of a finding about a job that renews the offsets of every group.
+const KindFreezesAllGroups = "freezes all groups"
+
+// periodicJob is one that a failover depends on.
+type periodicJob struct {
+	key            string
+	defaultSeconds int64
+	work           string
+	isNeededBy     func(flow.GroupPartition) bool
+	isForAllGroups bool
+}
+
+var periodicJobs = []periodicJob{
+	{mm2.KeyRefreshTopics, 600, "finds new topics and partitions", awaitsTargetPartition, false},
+	{mm2.KeyRefreshGroups, 600, "finds new groups", awaitsDiscovery, false},
+	{mm2.KeyEmitCheckpointsInterval, 60, "writes checkpoints", needsCheckpoints, true},
+	{mm2.KeySyncGroupOffsetsInterval, 60, "commits group offsets", needsCommits, true},
+}
+
+func (j periodicJob) seconds(f *flow.Flow) int64 {
+	return f.SecondsSetting(outcome.ConnectorOfInterval[j.key], j.key, j.defaultSeconds)
+}
+
+var jobsOffCache flow.Cache[[]periodicJob]
+
+func jobsInEffectOff(f *flow.Flow) []periodicJob {
+	return jobsOffCache.PerFlow(f, func(f *flow.Flow) []periodicJob {
+		return slices.DeleteFunc(slices.Clone(periodicJobs), func(j periodicJob) bool { return !lag.IsInEffectOff(j.seconds(f)) })
+	})
+}
+
+// awaitsTargetPartition looks at the whole topic, since a group may have no commit in a new partition yet.
+func awaitsTargetPartition(row flow.GroupPartition) bool {
+	source, target := row.SourceTopic().OrZero(), row.TargetTopic().OrZero()
+	hasFewer := source != nil && target != nil && target.Partial == nil && len(target.Partitions) < len(source.Partitions)
+	return (hasFewer || row.TargetPartition().Absent()) && row.Flow.IsReplicatedTopic(row.Topic)
+}
+
+func awaitsDiscovery(row flow.GroupPartition) bool {
+	return needsCheckpoints(row) && links.AwaitsDiscovery(row.Flow, row.Group)
+}
+
+// needsCheckpoints includes a group that has nothing outstanding, since it may consume again. A move sets the offsets itself.
+func needsCheckpoints(row flow.GroupPartition) bool {
+	f := row.Flow
+	isMeantToRun := residence.JudgesOffsets(f) && !f.Model.IsForMove && !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
+	hasLeft := row.ActiveOnTarget() || residence.HasMoved(row) || residence.MayHaveMoved(row)
+	return isMeantToRun && row.KnownToPassCheckpointFilters() && !hasLeft && !offsetbounds.KeepsUp(row)
+}
+
+func needsCommits(row flow.GroupPartition) bool {
+	return row.Flow.IsGroupOffsetSyncOn() == tristate.Yes && needsCheckpoints(row)
+}
+
+// findFrozenRow reports a group that depends on a job whose interval is so long that the job is in effect off.
+func findFrozenRow(row flow.GroupPartition) check.Problem {
+	if row.Part < 0 || residence.MayBeLeft(row.Flow) || outcome.LeftoverOf(row) != outcome.NoLeftover {
+		return nil
+	}
+	jobs := slices.DeleteFunc(slices.Clone(jobsInEffectOff(row.Flow)), func(j periodicJob) bool { return !j.isNeededBy(row) })
+	if len(jobs) == 0 {
+		return nil
+	}
+	return frozenRow{row, jobs}
+}
+
+type frozenRow struct {
+	row  flow.GroupPartition
+	jobs []periodicJob
+}
+
+func (p frozenRow) Finding() *finding.Finding {
+	f := p.row.Flow
+	fd := &finding.Finding{
+		Severity:    finding.Error,
+		Title:       "An interval is so long that its job is in effect off",
+		Subject:     p.row.FindingSubject(),
+		Consequence: "After a failover, a group gets all records since its last synced offset as duplicates, or has no offset.",
+	}
+	var causes []string
+	for _, j := range p.jobs {
+		seconds := j.seconds(f)
+		causes = append(causes, fmt.Sprintf("%s is %d, so MirrorMaker 2 %s only every %s", j.key, seconds, j.work, finding.FormatAge(1000*seconds)))
+		fd.AddEvidence(j.key, seconds)
+		if j.isForAllGroups {
+			fd.Kind = KindFreezesAllGroups
+		}
+	}
+	fd.Cause = strings.Join(causes, "; ")
+	key := p.jobs[0].key
+	setting := f.Setting(outcome.ConnectorOfInterval[key], key).OrZero()
+	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = setting.File, setting.Line, key
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	return fd
+}
+
+func (p frozenRow) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
+	var steps []repair.Step
+	for _, j := range jobsInEffectOff(f) {
+		if slices.ContainsFunc(m.GroupPartitions(), j.isNeededBy) {
+			steps = append(steps, repair.SetConfigStep(f, j.key, strconv.FormatInt(j.defaultSeconds, 10)))
+		}
+	}
+	text := "Set the interval, which is in seconds, back to its default" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	return repair.StepsFix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
