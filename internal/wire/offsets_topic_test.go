@@ -71,7 +71,10 @@ func TestReadCommits(t *testing.T) {
 		}
 		for i, cm := range got[:5] {
 			want := OffsetCommitRecord{Group: "billing", Topic: "orders", Partition: 2, Offset: int64(i + 1), Time: int64(1001 + i)}
-			want.ProducerID = rs[i].ProducerID
+			want.ProducerID, want.LeaderEpoch = rs[i].ProducerID, -1
+			if i >= 3 {
+				want.LeaderEpoch = 4
+			}
 			if i == 1 {
 				want.Expires = 5000
 			}
