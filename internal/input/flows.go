@@ -56,9 +56,6 @@ func (l *LoadedFiles) SelectedFlows() ([]*conf.Flow, *snapshot.UnresolvedFlow, e
 				p := l.Deployment.Problems[n-1]
 				out.Cause, out.Fix = p.Error(), p.Fix
 			}
-			if len(l.Strimzi) == 0 {
-				out.Fix += ", and restart MirrorMaker 2"
-			}
 			return nil, out, nil
 		}
 		return flows, nil, nil

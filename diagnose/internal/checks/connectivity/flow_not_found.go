@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -45,6 +46,9 @@ func (p unresolvedFlow) Fixes(check.MergedFinding) []repair.Fix {
 		return nil
 	}
 	fix := repair.Fix{Mode: cmp.Or(stored.Mode, mm2.ModeDedicated), Text: stored.Fix}
+	if stored.Key == "" && stored.Slug == slugs.FlowNotEnabled && fix.Mode == mm2.ModeDedicated {
+		fix.Text += ", and restart MirrorMaker 2"
+	}
 	if stored.Key != "" {
 		line := finding.NamedValues{{Name: stored.Key, Value: stored.Value}}
 		fix.Steps = []repair.Step{
