@@ -40,7 +40,7 @@ func detectLiveness(f *flow.Flow) (p Liveness, why string) {
 	}
 	p, why = livenessByWrites(f)
 	switch absence := describeAbsenceOfWorkers(f); {
-	case p == LivenessSuspect && hasJustShutDown(f): // as for a restart
+	case p == LivenessSuspect && (hasJustShutDown(f) || f.Tasks.Unknown()): // it may have shut down for a restart
 	case absence != "" && p == LivenessSuspect:
 		return LivenessLeft, absence + ", and " + strings.Replace(why, "MirrorMaker 2", "it", 1)
 	case absence != "" && p == LivenessUnknown:
@@ -143,7 +143,7 @@ func RechecksForLateHeartbeats(model *flow.Model) []flow.RecheckRequest {
 		canAwaitOne := interval+heartbeatJitterMs <= maxAutoWaitMs
 		if state >= LivenessSuspect && ok && canAwaitOne && !hasAwaitedHeartbeat(f, interval) {
 			after := min(missedHeartbeatLimit*interval+1000, maxAutoWaitMs)
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: after}}
+			return []flow.RecheckRequest{{AfterMs: after}}
 		}
 	}
 	return nil
