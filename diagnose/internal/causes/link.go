@@ -118,8 +118,11 @@ func narrowerCauses(rule causeRule, effect *candidate, i candidateIndex) (out []
 		return nil
 	}
 	for _, c := range i.byCode[rule.Cause] {
-		isDeniedTopic := c.subject.Flow == effect.subject.Flow && c.finding.Subject.Topic != "" && c.finding.Subject.Group == ""
-		if mayAbortSync && len(c.finding.Bugs) > 0 || mayEndTask && isDeniedTopic {
+		switch {
+		case c.subject.Flow != effect.subject.Flow:
+		case mayAbortSync && len(c.finding.Bugs) > 0:
+			return []*candidate{c}
+		case mayEndTask && c.finding.Subject.Topic != "" && c.finding.Subject.Group == "":
 			out = append(out, c)
 		}
 	}

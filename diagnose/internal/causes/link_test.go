@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -58,5 +59,19 @@ func TestEdges(t *testing.T) {
 	}
 	for c := range next {
 		visit(c, nil)
+	}
+}
+
+func TestNegativeOffsetStopsOnlyTheCommitsOfItsOwnFlow(t *testing.T) {
+	model := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{{Source: "a", Target: "b"}, {Source: "c", Target: "d"}}})
+	e := &Explainer{model: model}
+	add := func(code finding.Code, f *flow.Flow, group string, bugs ...string) *candidate {
+		fd := &finding.Finding{Severity: finding.Error, Subject: finding.Subject{Group: group}, Bugs: bugs}
+		return e.add(&check.Check{Code: code}, flow.CheckSubject{Flow: f}, check.Prebuilt(fd, nil))
+	}
+	negative := add(codes.TargetOffsetNegative, model.Flows[1], "broken", "KAFKA-15607")
+	other, own := add(codes.TargetBehindCheckpoint, model.Flows[0], "billing"), add(codes.TargetBehindCheckpoint, model.Flows[1], "billing")
+	if e.linkCauses(); other.cause != nil || own.cause != negative {
+		t.Errorf("in the other flow: %+v; in its own: %+v", other.cause, own.cause)
 	}
 }
