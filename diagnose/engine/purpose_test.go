@@ -358,3 +358,28 @@ func TestIgnoredOffsetSyncDoesNotExcuseACheckpointThatSkips(t *testing.T) {
 		}
 	}
 }
+
+// The source connector replicates nothing until it has created the offset-syncs topic.
+func TestFlowForRecordsKeepsTheCauseOfAMissingSyncsTopic(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-101/bundle.json")
+	s.Scope.Purposes = mm2.DeclaredPurposes{mm2.AllFlows: mm2.RecordsOnly}
+	flows.EditFact(&s.Flows[0].FileConfig, func(c *snapshot.ConnectorConfigs) {
+		flows.SetConfig(&c.Source, "offset-syncs.topic.replication.factor", "3")
+	})
+	for i := range s.Clusters {
+		s.Clusters[i].Brokers = snapshot.KnownFact([]snapshot.Broker{{ID: 1, Host: "127.0.0.1", Port: 9092}})
+	}
+	flows.EditFact(&s.Clusters[1].Topics, func(topics *[]snapshot.Topic) {
+		*topics = slices.DeleteFunc(*topics, func(t snapshot.Topic) bool { return t.Name == "a.orders" })
+	})
+	flows.EditFact(&s.Flows[0].Tasks, func(tasks *[]snapshot.TaskStatus) {
+		*tasks = slices.DeleteFunc(*tasks, func(t snapshot.TaskStatus) bool { return t.Connector == flow.SourceConnectorClass && t.Task >= 0 })
+		for i := range *tasks {
+			(*tasks)[i].Time -= 60 * flows.Minute
+		}
+	})
+	r, _ := Run(s, Options{})
+	if lead := r.Findings[0]; lead.Code != codes.OffsetSyncsMissing || !strings.Contains(lead.Cause, "1 broker") {
+		t.Errorf("%s: %s", lead.Code, lead.Cause)
+	}
+}

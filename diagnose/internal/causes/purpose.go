@@ -19,13 +19,17 @@ import (
 func (e *Explainer) dropFindingsAgainstPurpose() {
 	isDropped := func(c *candidate) bool {
 		f := c.subject.Flow
-		if f == nil || !residence.IsJudgedByRecordsAlone(f) || c.finding.Kind == detect.KindExpected {
+		stopsRecords := c.isUnmetNeed && c.finding.Code == codes.OffsetSyncsMissing // the source connector creates that topic first
+		if f == nil || !residence.IsJudgedByRecordsAlone(f) || c.finding.Kind == detect.KindExpected || stopsRecords {
 			return false
 		}
 		return detect.IsAgainstPurpose(c.finding.Code, f) && !residence.IsRetired(f) || c.isOfCheckpointConnector()
 	}
 	e.candidates = slices.DeleteFunc(e.candidates, isDropped)
 	e.logFindings = slices.DeleteFunc(e.logFindings, isDropped)
+	for _, c := range e.candidates {
+		c.explanations = slices.DeleteFunc(c.explanations, func(x explanation) bool { return x.origin != nil && isDropped(x.origin) })
+	}
 }
 
 // isOfCheckpointConnector takes a finding whose code does not say which connector it is about.
