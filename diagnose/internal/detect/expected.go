@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // checkExpectations reports each group or topic under `expect` in .mm2doctor.yaml that is not replicated from the active cluster. It
@@ -89,8 +90,18 @@ func filterByPatterns(names []string, scope []flow.NamePattern) []string {
 // filterOnSource returns the names that exist on f's source cluster. It calls miss for each name that is on no given flow's source.
 func (d *detector) filterOnSource(f *flow.Flow, among []*flow.Flow, names []string, listed func(*flow.Flow) []string,
 	miss func(*flow.Flow, flow.NamePattern)) (present []string) {
+	if len(names) == 0 {
+		return nil
+	}
+	sortedNames := map[*flow.Flow][]string{}
+	for _, other := range among {
+		sortedNames[other] = sorted.Set(listed(other))
+	}
 	for _, name := range names {
-		has := func(f *flow.Flow) bool { return slices.Contains(listed(f), name) }
+		has := func(f *flow.Flow) bool {
+			_, isListed := slices.BinarySearch(sortedNames[f], name)
+			return isListed
+		}
 		if has(f) {
 			present = append(present, name)
 		} else if !slices.ContainsFunc(among, has) {

@@ -81,13 +81,13 @@ func everyGroupText(s *finding.Summary) string {
 // groupsWithUnjudgedTopics lists the groups with topics that their outcome does not cover: leftovers, or all their topics.
 func groupsWithUnjudgedTopics(f *flow.Flow, rows []causes.Row) (lists []finding.SkippedGroups) {
 	var withLeftovers, undated, lacking []string
-	isJudged := map[string]bool{}
+	isJudged, isUndated := map[string]bool{}, map[string]bool{}
 	for i := range rows {
 		switch row := rows[i].Partition; {
 		case rows[i].Result.Outcome != finding.OutcomeExcluded:
 			isJudged[row.Group] = true
 		case outcome.IsUndatedWithoutOffset(row):
-			undated = append(undated, row.Group)
+			undated, isUndated[row.Group] = append(undated, row.Group), true
 		case outcome.LeftoverOf(row) == outcome.Unsubscribed:
 			withLeftovers = append(withLeftovers, row.Group)
 		case outcome.LacksTopic(row):
@@ -95,7 +95,7 @@ func groupsWithUnjudgedTopics(f *flow.Flow, rows []causes.Row) (lists []finding.
 		}
 	}
 	lacking = slices.DeleteFunc(lacking, func(group string) bool { return isJudged[group] })
-	withLeftovers = slices.DeleteFunc(withLeftovers, func(group string) bool { return slices.Contains(undated, group) })
+	withLeftovers = slices.DeleteFunc(withLeftovers, func(group string) bool { return isUndated[group] })
 	lists = selection.AppendSkipped(lists, f, undated, finding.SkippedGroups{
 		Reason: "offsets of unknown age in unsubscribed topics are missing on " + f.Target + "; if a stopped service needs them, use --topic",
 	})

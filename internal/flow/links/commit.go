@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -106,14 +107,20 @@ func lastTouchOnTarget(row flow.GroupPartition) snapshot.Fact[int64] {
 
 // RemovalOf returns when (Unix ms) the group's offset on the target expired or was deleted, if __consumer_offsets shows that.
 func RemovalOf(row flow.GroupPartition) (at int64, wasRemoved bool) {
-	if group := row.Flow.Dst.Group(row.Group); group != nil {
+	at, wasRemoved = removalsCache.PerGroup(row.Flow, row.Group, removalsOf)[kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part}]
+	return at, wasRemoved
+}
+
+var removalsCache flow.Cache[map[kafka.TopicPartition]int64]
+
+func removalsOf(f *flow.Flow, id string) map[kafka.TopicPartition]int64 {
+	removedAt := map[kafka.TopicPartition]int64{}
+	if group := f.Dst.Group(id); group != nil {
 		for _, tombstone := range group.RemovedOffsets.OrZero() {
-			if tombstone.Topic == row.TargetTopicName && tombstone.Partition == row.Part {
-				return tombstone.Time, true
-			}
+			removedAt[kafka.TopicPartition{Topic: tombstone.Topic, Partition: tombstone.Partition}] = tombstone.Time
 		}
 	}
-	return 0, false
+	return removedAt
 }
 
 // hasStayedUncommitted reports whether the group had no members and the same offset in a snapshot since which a commit was due.

@@ -2,7 +2,8 @@
 // checkpoint and the commit. It compares the times in a snapshot with MirrorMaker 2's deadlines, so that outcomes, stops, checks
 // and the chain on the screen all read the same value.
 //
-// A time that is not known is never taken for "long ago". Work is Late only if everything that could have held it up is dated.
+// A task's start that is not known is never taken for "long ago". A checkpoint or commit is Late only if everything that could
+// have held it up is dated.
 package links
 
 import "github.com/mm2doctor/mm2doctor/internal/snapshot"
