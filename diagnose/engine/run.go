@@ -15,7 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// Run diagnoses a snapshot. It also returns what should be read again in a further snapshot, for example to confirm an error.
+// Run diagnoses a snapshot. It also returns the requests for a further snapshot, for example to confirm an error.
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
 	explainer := explain(s, o)
 	if o.FindingsOnly {

@@ -134,9 +134,6 @@ func (model *Model) ForgetSubjects() { model.subjects = nil }
 
 // RecheckRequest requests another snapshot to settle an inconclusive result. A caller with cluster access can take one and rerun the diagnosis.
 type RecheckRequest struct {
-	// Groups and Topics list the groups and topics to read again, so that the next snapshot can confirm a suspected error.
-	Groups  []string
-	Topics  []string
 	AfterMs int64
 	// CompareWithFirstSnapshot applies when a third snapshot is requested: it is then compared with the first, not the second.
 	CompareWithFirstSnapshot bool

@@ -1,4 +1,4 @@
-// Package rechecks decides what a further snapshot has to read, and when, to confirm an error or to settle a doubt.
+// Package rechecks decides whether to take a further snapshot, and when, to confirm an error or to settle a doubt.
 package rechecks
 
 import (
@@ -41,34 +41,18 @@ func leftoverMemberRechecks(model *flow.Model) []flow.RecheckRequest {
 	if isPolling := model.LagHistory != nil; !model.DisregardsMembers || !model.IsWholeDiagnosis || isPolling || isInQuestion {
 		return nil
 	}
-	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs}}
+	return []flow.RecheckRequest{{AfterMs: residence.LeftoverMembersMs}}
 }
 
+// errorRechecks requests a snapshot that confirms an error on the clusters.
 func errorRechecks(r *finding.Report) []flow.RecheckRequest {
-	var a flow.RecheckRequest
-	for _, f := range r.Findings {
-		if f.Severity != finding.Error || f.Code < 100 || f.Code == codes.GroupNotOnSource {
-			continue
-		}
-		for _, s := range append(f.Subjects, f.Subject) {
-			if s.Group != "" {
-				a.Groups = append(a.Groups, s.Group)
-			}
-			if s.Topic != "" {
-				a.Topics = append(a.Topics, s.Topic)
-			}
-		}
-		if len(a.Groups) == 0 && len(a.Topics) == 0 {
-			a.Groups = []string{"*"}
-		}
+	mayBeTransient := func(f finding.Finding) bool {
+		return f.Severity == finding.Error && f.Code >= 100 && f.Code != codes.GroupNotOnSource
 	}
-	if len(a.Groups)+len(a.Topics) == 0 {
+	if !slices.ContainsFunc(r.Findings, mayBeTransient) {
 		return nil
 	}
-	slices.Sort(a.Groups)
-	slices.Sort(a.Topics)
-	a.Groups, a.Topics = slices.Compact(a.Groups), slices.Compact(a.Topics)
-	return []flow.RecheckRequest{a}
+	return []flow.RecheckRequest{{}}
 }
 
 // progressRechecks requests a second snapshot if work is pending and one snapshot cannot show whether MirrorMaker 2 is making progress.
@@ -85,7 +69,7 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 			continue // replication is progressing, and waiting for the next checkpoint and commit would take too long
 		}
 		if after, ok := activity.LivenessRecheckDelayMs(f); ok {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: after}}
+			return []flow.RecheckRequest{{AfterMs: after}}
 		}
 	}
 	return nil
@@ -95,7 +79,7 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 func arrivalRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
 	for i, f := range model.Flows {
 		if records := r.Flows[i].Records; records != nil && records.Why.Reason == finding.DoubtNoSignOfLife && f.InPreviousSnapshot() == nil {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: lag.PickupMs}}
+			return []flow.RecheckRequest{{AfterMs: lag.PickupMs}}
 		}
 	}
 	return nil
@@ -122,7 +106,7 @@ func lagRechecks(model *flow.Model) []flow.RecheckRequest {
 	if isStalled || !mayBeStalled && !needsSecondSnapshot {
 		return nil
 	}
-	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: waitMs, CompareWithFirstSnapshot: mayBeStalled}}
+	return []flow.RecheckRequest{{AfterMs: waitMs, CompareWithFirstSnapshot: mayBeStalled}}
 }
 
 // followRoundMs is the time in which follow, at its default interval, commits what a group has consumed.
@@ -132,7 +116,7 @@ const followRoundMs = 5000
 func followRechecks(model *flow.Model) []flow.RecheckRequest {
 	for _, f := range model.Flows {
 		if slices.ContainsFunc(f.GroupPartitions, offsetbounds.MayCatchUp) {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: followRoundMs}}
+			return []flow.RecheckRequest{{AfterMs: followRoundMs}}
 		}
 	}
 	return nil
@@ -160,7 +144,7 @@ func checkpointRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 	if waitMs == 0 {
 		return nil
 	}
-	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: waitMs}}
+	return []flow.RecheckRequest{{AfterMs: waitMs}}
 }
 
 // maxCommitWaitMs allows for one group offset sync at its default interval.
@@ -177,7 +161,7 @@ func rejectedCommitRechecks(model *flow.Model, r *finding.Report) []flow.Recheck
 			continue
 		}
 		if ms := links.MsUntilNextCommit(f); 0 < ms && ms <= maxCommitWaitMs {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: ms}}
+			return []flow.RecheckRequest{{AfterMs: ms}}
 		}
 	}
 	return nil
@@ -201,7 +185,7 @@ func otherGroupRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 		}
 		isLeftOut := func(g snapshot.Group) bool { return g.UsesConsumerProtocol() && !f.IsGroupSelected(g.ID) }
 		if slices.ContainsFunc(f.GroupPartitions, isHeldUp) && slices.ContainsFunc(f.Src.Groups().OrZero(), isLeftOut) {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, NeedsAllGroups: true}}
+			return []flow.RecheckRequest{{NeedsAllGroups: true}}
 		}
 	}
 	return nil
@@ -215,7 +199,7 @@ func stopRechecks(d *causes.Diagnosis) []flow.RecheckRequest {
 			return !f.IsGroupSelected(c.Group) && !flow.LookupGroup(f.Src, c.Group).Absent()
 		}
 		if f.Stop.Known == nil && len(f.Stop.AtHome) > 0 && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, isOfOtherGroup) {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, NeedsAllGroups: true}}
+			return []flow.RecheckRequest{{NeedsAllGroups: true}}
 		}
 	}
 	return nil
@@ -226,7 +210,7 @@ func syncFixRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest
 	for _, f := range model.Flows {
 		isDisabledSync := func(fd finding.Finding) bool { return fd.Code == codes.GroupOffsetSyncDisabled && fd.Flow == f.Name() }
 		if f.SelectedByFlag.Groups && slices.ContainsFunc(r.Findings, isDisabledSync) && commit.SyncFixNeedsAllGroups(f) {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, NeedsAllGroups: true}}
+			return []flow.RecheckRequest{{NeedsAllGroups: true}}
 		}
 	}
 	return nil
@@ -243,7 +227,7 @@ func isHeldUp(row flow.GroupPartition) bool {
 // outageRechecks requests a second snapshot of a partly down cluster, which may be about to replace a dead broker.
 func outageRechecks(r *finding.Report) []flow.RecheckRequest {
 	if slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Slug == slugs.ClusterPartlyDown }) {
-		return []flow.RecheckRequest{{Groups: []string{"*"}}}
+		return []flow.RecheckRequest{{}}
 	}
 	return nil
 }

@@ -138,7 +138,7 @@ const producerRecheckMs = 5000
 func RechecksForProducers(model *flow.Model) []flow.RecheckRequest {
 	for _, f := range model.Flows {
 		if DepartureOf(f).maySourceBeInUse() && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: producerRecheckMs}}
+			return []flow.RecheckRequest{{AfterMs: producerRecheckMs}}
 		}
 	}
 	return nil
