@@ -1,7 +1,7 @@
 // Package diagnose runs a diagnosis of MirrorMaker 2. A snapshot of a running flow is not atomic and can show an error that is gone a
 // moment later, so errors are confirmed by a further snapshot before they are reported.
 //
-// The package decides only when to take snapshots. The checks run in diagnose/engine; output and exit codes belong to cmd.
+// The package decides only when to take snapshots. diagnose/engine turns each into a report; output and exit codes belong to cmd.
 package diagnose
 
 import (

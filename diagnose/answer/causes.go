@@ -19,8 +19,8 @@ const (
 	harmsNoGroup
 )
 
-// causesAmong returns the warnings and errors that need a fix of their own, the worst first. The engine has listed the
-// consequences of each under it, so they are independent. A background warning is a cause only for lack of another.
+// causesAmong returns the warnings and errors that need a fix of their own, the worst first. The consequences of each are
+// listed under it, so they are independent. A background warning is a cause only for lack of another.
 func (a *Answer) causesAmong(findings []finding.Finding) []*finding.Finding {
 	var causes []*finding.Finding
 	for i, row := range a.Rows {

@@ -22,7 +22,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// whenPartition builds a causeRule.When condition that tests the effect's group partition. It is false if the effect has no group partition.
+// whenPartition builds the condition of a possibleCause that tests the effect's group partition. It is false if the effect has no group partition.
 func whenPartition(holds func(flow.GroupPartition) bool) func(cause, effect *candidate) bool {
 	return func(_, effect *candidate) bool { return effect.subject.Row.IsSet() && holds(effect.subject.Row) }
 }

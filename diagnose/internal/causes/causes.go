@@ -1,8 +1,10 @@
 // Package causes relates the findings of the checks to each other and to the groups. It lists each symptom under its root cause,
-// ranks the explanations of what is left, and gives each group partition the cause that breaks its first bad link.
+// ranks the explanations of what is left, and gives each group partition the gravest cause on its chain: of equals, that of the
+// earliest link.
 package causes
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -20,6 +22,7 @@ type Overrides struct {
 // Explainer holds the findings of one diagnosis, each listed under its cause.
 type Explainer struct {
 	model            *flow.Model
+	overrides        Overrides
 	isWhole          bool // all checks run, and not only those that another command has asked for
 	candidates       []*candidate
 	index            candidateIndex // of the candidates, from when they were linked to their causes
@@ -33,7 +36,7 @@ type Explainer struct {
 // NewExplainer adds to what the checks have found the evidence of the log, the walk and the configuration, and links each finding
 // to its cause.
 func NewExplainer(model *flow.Model, detected detect.Results, o Overrides) *Explainer {
-	e := &Explainer{model: model, isWhole: model.IsWholeDiagnosis, skips: detected.Skips, skippedAt: map[finding.Code]detect.Reasons{}}
+	e := &Explainer{model: model, overrides: o, isWhole: model.IsWholeDiagnosis, skips: detected.Skips, skippedAt: map[finding.Code]detect.Reasons{}}
 	e.notChecked.Entries = slices.Clone(detected.NotChecked)
 	for _, code := range startupChecks {
 		e.skippedAt[code] = detected.Skips.Reasons(code)
@@ -53,7 +56,11 @@ func NewExplainer(model *flow.Model, detected detect.Results, o Overrides) *Expl
 	e.linkCauses()
 	e.mergeLintFindings()
 	e.addLikelyCauses()
-	e.applyUserOverrides(o)
+	for _, c := range e.candidates {
+		if c.cause == nil {
+			o.applyTo(c)
+		}
+	}
 	return e
 }
 
@@ -70,3 +77,14 @@ func (e *Explainer) addFound(found detect.Found) *candidate {
 
 // Findings returns the findings alone, without regard to what a failover would do to each group.
 func (e *Explainer) Findings() []finding.Finding { return e.findings(nil) }
+
+// applyTo records that the user has chosen to ignore a finding, or to give it another severity.
+func (o Overrides) applyTo(c *candidate) {
+	if c.acceptReason == "" && o.AcceptReason != nil {
+		c.acceptReason = o.AcceptReason(c.finding)
+	}
+	if o.SeverityOverride != nil {
+		given := o.SeverityOverride(c.finding)
+		c.finding.Severity, c.finding.HasGivenSeverity = cmp.Or(given, c.finding.Severity), given != 0
+	}
+}

@@ -116,6 +116,11 @@ func (e *Explainer) relevantLintFindings() (relevant []*lintFinding) {
 		stored = lint.ToSnapshotFindings(found, func(*finding.Finding) string { return "" })
 	}
 	for _, original := range stored {
+		if code := finding.Code(original.Code); finding.LookupCode(code) == nil {
+			e.notChecked.Count(finding.NotChecked{Check: code.String(), Flow: original.Flow, Count: 1,
+				Why: "the snapshot has a finding that this release of mm2doctor does not know: " + original.Cause})
+			continue
+		}
 		if (original.Flow == "" || e.isFlowDiagnosed(original.Flow)) && !e.isUnwantedMistake(original) {
 			c := e.candidateFromLintFinding(original)
 			relevant = append(relevant, &lintFinding{original: original, candidate: c})
@@ -421,23 +426,6 @@ func (e *Explainer) isCoveredByLiveCheck(l *lintFinding) bool {
 	}
 	hasGroupPartitions := func(f *flow.Flow) bool { return l.appliesToFlow(f.Name()) && len(f.GroupPartitions) > 0 }
 	return slices.ContainsFunc(e.model.Flows, hasGroupPartitions) && !e.skips.Include(l.code(), l.appliesToFlow)
-}
-
-// applyUserOverrides records which findings the user has chosen to ignore or to give another severity. It leaves out
-// findings that are listed under a cause.
-func (e *Explainer) applyUserOverrides(o Overrides) {
-	for _, x := range e.candidates {
-		if x.cause != nil {
-			continue
-		}
-		if x.acceptReason == "" && o.AcceptReason != nil {
-			x.acceptReason = o.AcceptReason(x.finding)
-		}
-		if o.SeverityOverride != nil {
-			given := o.SeverityOverride(x.finding)
-			x.finding.Severity, x.finding.HasGivenSeverity = cmp.Or(given, x.finding.Severity), given != 0
-		}
-	}
 }
 
 func (l *lintFinding) code() finding.Code { return finding.Code(l.original.Code) }

@@ -35,7 +35,7 @@ const (
 
 	// These are findings about the clusters, under which the symptom is listed.
 	failedStep   // the first step of the walk that fails
-	causeOfCheck // a cause that causesOf has for this very symptom
+	causeOfCheck // a cause that breakages or causesOf has for this very symptom
 )
 
 // An explanation is one possible reason for a symptom. The checks, the walk, the log, the settings and the known bugs

@@ -56,7 +56,10 @@ func (e *Explainer) buildRows(f *flow.Flow, into []finding.PartitionResult) []Ro
 	// A bad outcome can raise the severity of a finding that several rows share. All outcomes are final before that,
 	// so that none depends on the order of the rows.
 	for i, row := range rows {
-		if c := e.reportUnexplainedOutcome(row.Partition, row.Result, causes[i]); c != nil {
+		if c := e.reportUnexplainedOutcome(row.Partition, row.Result, causes[i]); c != nil && c.acceptReason != "" {
+			accept(row.Result, outcome.Assessment{}, c.finding.Code, c.acceptReason)
+			setOutcome(row.Result, outcome.Decide(row.Partition))
+		} else if c != nil {
 			row.Result.Status, row.Result.Disposition = c.finding.CodeText, finding.DispositionFaulty
 		} else if a, isUnknown := unknown[i]; isUnknown {
 			e.recordUnknownRow(f, row.Partition, a)

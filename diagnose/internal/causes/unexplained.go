@@ -68,7 +68,9 @@ func (e *Explainer) reportUnexplainedOutcome(partition flow.GroupPartition, row 
 		fd.Consequence = "After a failover, consumers would receive these records again as duplicates; none would be skipped."
 	}
 	s := flow.CheckSubject{Flow: f, Group: partition.Group, Topic: partition.Topic, Row: partition}
-	return e.add(&unexplainedCheck, s, unexplainedOutcome{fd})
+	added := e.add(&unexplainedCheck, s, unexplainedOutcome{fd})
+	e.overrides.applyTo(added)
+	return added
 }
 
 // unexplainedCheck has no Detect function: its findings are derived from the failover outcomes.

@@ -169,7 +169,7 @@ func (g *ErrorGroup) ClientsText(f *flow.Flow) string {
 	return " (" + flow.JoinTruncated(clients, 3) + ")"
 }
 
-// connectors returns the classes of the connectors that logged the errors, with "" for one that the log does not name.
+// Connectors returns the classes of the connectors that logged the errors, with "" for one that the log does not name.
 func (g *ErrorGroup) Connectors(f *flow.Flow) (classes []string) {
 	for _, x := range g.Entries {
 		classes = append(classes, clues.ConnectorOfTask(f, x.Task))

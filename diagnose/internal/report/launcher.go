@@ -21,6 +21,9 @@ func addLauncher(r *finding.Report, launcher string) {
 	if r.OpenQuestion != nil {
 		add(&r.OpenQuestion.Command)
 	}
+	if r.Workaround != nil {
+		add(&r.Workaround.Command)
+	}
 	for _, f := range r.Findings {
 		for i := range f.ConfirmCommands {
 			add(&f.ConfirmCommands[i].Command)

@@ -186,7 +186,7 @@ func countUnknownLogEnds(rows []causes.Row) int {
 	n := 0
 	for i := range rows {
 		row := rows[i].Partition
-		if rows[i].Result.Disposition == finding.DispositionIntended || row.Part < 0 || !row.TargetOffset().Known() {
+		if !isChecked(rows[i]) || !row.TargetOffset().Known() {
 			continue
 		}
 		if _, ok := row.TargetLogEndOffset(); !ok && !row.TargetPartition().Absent() {
@@ -198,7 +198,7 @@ func countUnknownLogEnds(rows []causes.Row) int {
 
 func hasTargetOffsets(rows []causes.Row) bool {
 	return slices.ContainsFunc(rows, func(j causes.Row) bool {
-		return j.Result.Disposition != finding.DispositionIntended && j.Partition.Part >= 0 && j.Partition.TargetOffset().Known()
+		return isChecked(j) && j.Partition.TargetOffset().Known()
 	})
 }
 

@@ -20,7 +20,11 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	s, groups := &r.Summary, outcome.WorstOfEachGroup(r.Groups)
 	s.MaxDuplicates, s.ExpectedGroups, s.OutOfScopeGroups = budget, len(groups), countOutOfScope(r)
 	if len(r.Groups) == 0 {
-		setSummary(s, "no group was checked, so the outcome of a failover is unknown", "; ", exclusionsText(r))
+		headline := "no group was checked, so the outcome of a failover is unknown"
+		if hasAcceptedRow(r) {
+			headline = "no group was checked beyond those whose findings are ignored"
+		}
+		setSummary(s, headline, "; ", exclusionsText(r))
 		return
 	}
 	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), unreplicatedRecords(r.Partitions)
@@ -235,7 +239,7 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
 		return true
 	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
-		return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
+		return hasAcceptedRow(r)
 	case outcome.Rank(s.Outcome) > outcome.Rank(finding.OutcomeDuplicates): // those have their warning
 		return false
 	case r.PastedInputs.IsOffline(): // pasted output cannot show progress, so a pending partition does not count as healthy
@@ -246,6 +250,10 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 		mayBeStopped := f.SignOfStop != "" || f.LastActivity == nil && f.Running != "yes"
 		return mayBeStopped && slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
 	})
+}
+
+func hasAcceptedRow(r *finding.Report) bool {
+	return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
 }
 
 func exclusionsText(r *finding.Report) string {
