@@ -50,6 +50,9 @@ func (recs configRecords) add(r *kafka.Record) error {
 func (recs configRecords) addUnlessForeign(r *kafka.Record) error {
 	key := string(r.Key)
 	hasSettings := strings.HasPrefix(key, "connector-") || strings.HasPrefix(key, "task-")
+	if isRemoval := r.Value == nil && strings.HasPrefix(key, "connector-"); isRemoval {
+		return recs.add(r)
+	}
 	if hasSettings && !bytes.Contains(r.Value, []byte("Mirror")) { // spares decoding most of them
 		delete(recs, key)
 		return nil
@@ -107,6 +110,30 @@ func (recs configRecords) mirrorConnectors() (connectors []MirrorConnector) {
 		})
 	}
 	return connectors
+}
+
+// lastRemoval returns when (Unix ms) a connector was last deleted, or 0. Its tombstone does not say of which class it was.
+func (recs configRecords) lastRemoval() (at int64) {
+	for key, r := range recs {
+		if r.value == nil && strings.HasPrefix(key, "connector-") {
+			at = max(at, r.time)
+		}
+	}
+	return at
+}
+
+// configExtent has the offsets between which the workers of a config topic stand: they rebalance whenever tasks are committed.
+type configExtent struct{ lastCommit, end int64 }
+
+func (e *configExtent) add(r *kafka.Record) {
+	if e.end = r.Offset + 1; bytes.HasPrefix(r.Key, []byte("commit-")) {
+		e.lastCommit = r.Offset
+	}
+}
+
+// mayBeReadBy allows for one transaction marker at the end.
+func (e configExtent) mayBeReadBy(member connectMember) bool {
+	return member.configOffset <= 0 || e.lastCommit < member.configOffset && member.configOffset <= e.end+1
 }
 
 // maxSessionKeyAge is twice the default of inter.worker.key.ttl.ms, after which the leader stores a new key (KIP-507).

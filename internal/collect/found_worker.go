@@ -47,6 +47,10 @@ func (c *collector) readFoundWorker(ctx context.Context, f *snapshot.Flow) {
 		}
 	}
 	c.setConnectors(f, own)
+	if running, isKnown := f.RunningConfig.Value(); isKnown && (len(running.Source) == 0 || len(running.Checkpoint) == 0) {
+		running.Time = max(running.Time, configs.lastRemoval()) // what the missing connector wrote before that is no sign of it
+		f.RunningConfig = snapshot.KnownFact(running)
+	}
 	f.CheckpointTaskStarts = snapshot.KnownFact(states.newestStarts(namesOf(f, "MirrorCheckpointConnector")...))
 	if statusReason != nil {
 		f.Tasks, f.CheckpointTaskStarts = snapshot.UnknownFact[[]snapshot.TaskStatus](statusReason), snapshot.UnknownFact[[]int64](statusReason)

@@ -67,8 +67,12 @@ func (w *storedWorkers) readFamily(ctx context.Context, cache InternalTopics, wo
 		}
 		return err == nil
 	}
-	configs := configRecords{}
-	if !read(configStorage, worker.configs, configs.addUnlessForeign) {
+	configs, extent := configRecords{}, configExtent{}
+	addConfig := func(r *kafka.Record) error {
+		extent.add(r)
+		return configs.addUnlessForeign(r)
+	}
+	if !read(configStorage, worker.configs, addConfig) {
 		return
 	}
 	connectors := configs.mirrorConnectors()
@@ -88,6 +92,9 @@ func (w *storedWorkers) readFamily(ctx context.Context, cache InternalTopics, wo
 			continue
 		}
 		worker.members = readConnectMembersFor(ctx, worker.configs.Client, worker.connectors, configs.seemAbandoned(w.now))
+		if !extent.mayBeReadBy(worker.members.workerOf(worker.connectors)) {
+			continue // the worker at that address has gone on with other topics
+		}
 		w.mu.Lock()
 		w.found = append(w.found, worker)
 		w.mu.Unlock()

@@ -19,7 +19,10 @@ type connectMembers struct {
 	isComplete bool
 }
 
-type connectMember struct{ group, url string }
+type connectMember struct {
+	group, url   string
+	configOffset int64 // as in wire.GroupDescription
+}
 
 func readConnectMembers(ctx context.Context, client *wire.Client) connectMembers {
 	members := connectMembers{byWorkerID: map[string]connectMember{}}
@@ -40,7 +43,7 @@ func readConnectMembers(ctx context.Context, client *wire.Client) connectMembers
 		members.isComplete = members.isComplete && g.Err == nil && !isRebalancing
 		for _, advertised := range g.WorkerURLs {
 			if address, err := url.Parse(advertised); err == nil {
-				members.byWorkerID[address.Host] = connectMember{id, advertised}
+				members.byWorkerID[address.Host] = connectMember{id, advertised, g.ConfigOffset}
 			}
 		}
 	}

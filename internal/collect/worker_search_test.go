@@ -21,6 +21,7 @@ import (
 type connectCluster struct {
 	name                       string // of its group; its topics are NAME-configs, NAME-status and NAME-offsets
 	at                         time.Time
+	configOffset               int64 // that the worker reports to its group
 	configs, statuses, offsets []*kgo.Record
 }
 
@@ -62,6 +63,11 @@ func withFlow(name string, shared settings) *connectCluster {
 	return c.add(name+"-src", "org.apache.kafka.connect.mirror.MirrorSourceConnector", shared).add(name+"-cp", "MirrorCheckpointConnector", shared)
 }
 
+func (c *connectCluster) readUpTo(configOffset int64) *connectCluster {
+	c.configOffset = configOffset
+	return c
+}
+
 func (c *connectCluster) dated(ago time.Duration) *connectCluster {
 	for _, records := range [][]*kgo.Record{c.configs, c.statuses, c.offsets} {
 		for _, r := range records {
@@ -95,7 +101,7 @@ func (f *fake) store(c *connectCluster) {
 func (f *fake) deploy(c *connectCluster) {
 	f.Helper()
 	f.store(c)
-	metadata := (&kmsg.ConnectMemberMetadata{Version: 2, URL: "http://" + c.workerID() + "/"}).AppendTo(nil)
+	metadata := (&kmsg.ConnectMemberMetadata{Version: 2, URL: "http://" + c.workerID() + "/", ConfigOffset: c.configOffset}).AppendTo(nil)
 	join := kmsg.NewPtrJoinGroupRequest()
 	join.Group, join.ProtocolType, join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = c.name, "connect", 120_000, 1000
 	join.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "sessioned", Metadata: metadata}}
@@ -214,6 +220,9 @@ func TestWhichConnectClusterRunsTheFlow(t *testing.T) {
 		}},
 		{"not one that ended before the flow's last write", "none", func(a, b *fake) { b.store(withFlow("c", nil).dated(time.Hour)) }},
 		{"not topics that a live worker has given up", "none", func(a, b *fake) { b.deploy(withFlow("c", nil).dated(24 * time.Hour)) }},
+		{"whose worker has read all its records", running, func(a, b *fake) { b.deploy(withFlow("c", nil).readUpTo(7)) }},
+		{"not topics that are shorter than the worker's", "none", func(a, b *fake) { b.deploy(withFlow("c", nil).readUpTo(12)) }},
+		{"not topics whose tasks the worker has not read", "none", func(a, b *fake) { b.deploy(withFlow("c", nil).readUpTo(1)) }},
 		{"not one that paused before the flow's last write", "none", func(a, b *fake) {
 			b.deploy(withFlow("c", nil).setState("c-src", snapshot.Paused).setState("c-cp", snapshot.Paused).dated(time.Hour))
 		}},
@@ -411,6 +420,22 @@ func TestStatusTopicDatesTheStatesOfTheRESTAPI(t *testing.T) {
 		started, tasks := now.statuses[2].Timestamp.UnixMilli(), f.Tasks.OrZero()
 		if tasks[0].Time != started || !tasks[0].IsCurrent() || tasks[1].Time != 0 || fmt.Sprint(f.CheckpointTaskStarts.OrZero()) != fmt.Sprint([]int64{started}) {
 			t.Errorf("%+v, started at %v, want %d", tasks, f.CheckpointTaskStarts.OrZero(), started)
+		}
+	})
+}
+
+// The checkpoints from before a connector was deleted must not pass for those of another Connect cluster.
+func TestDeletedConnectorDatesTheRunningConfiguration(t *testing.T) {
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		a, b := start(t, "a").login(), start(t, "b").login()
+		mirror(a, b, flowAB(), "a.orders")
+		c := withFlow("c", nil).dated(time.Hour)
+		c.configs = append(c.configs, c.record("connector-c-cp", nil))
+		b.deploy(c)
+		f := snapshotByAddresses(t, a.open("a", "", nil), b.open("b", "", nil)).Flows[0]
+		if got := f.RunningConfig.OrZero().Time; got != c.at.UnixMilli() {
+			t.Errorf("changed at %d, want %d", got, c.at.UnixMilli())
 		}
 	})
 }

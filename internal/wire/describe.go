@@ -31,7 +31,9 @@ type GroupDescription struct {
 	SubscribedTopics []string
 	// WorkerURLs are the REST addresses that the members of a Connect cluster's group advertise.
 	WorkerURLs []string
-	Err        error
+	// ConfigOffset is how far those members had read their config topic at the last rebalance, or 0 if that is unknown.
+	ConfigOffset int64
+	Err          error
 }
 
 var deadGroup = GroupDescription{State: kafka.StateDead}
@@ -150,8 +152,8 @@ var describers = map[kafka.GroupType]describer{
 				res.Members = append(res.Members, GroupMember{m.MemberID, stringOrEmpty(m.InstanceID), m.ClientID, m.ClientHost})
 				if g.ProtocolType == "consumer" {
 					res.SubscribedTopics = append(res.SubscribedTopics, subscribedTopics(m.ProtocolMetadata)...)
-				} else if address := workerURL(m.ProtocolMetadata); address != "" && g.ProtocolType == kafka.ConnectProtocol {
-					res.WorkerURLs = append(res.WorkerURLs, address)
+				} else if address, offset := readWorker(m.ProtocolMetadata); address != "" && g.ProtocolType == kafka.ConnectProtocol {
+					res.WorkerURLs, res.ConfigOffset = append(res.WorkerURLs, address), max(res.ConfigOffset, offset)
 				}
 			}
 			each(g.Group, g.ErrorCode, g.ErrorMessage, res)
@@ -211,14 +213,14 @@ func stringOrEmpty(s *string) string {
 	return *s
 }
 
-// workerURL reads the URL with which a Connect worker's metadata begins, in every version of that protocol (KIP-415). It
-// returns only scheme, host and port, or "" for a worker without a REST server.
-func workerURL(metadata []byte) string {
+// readWorker reads the URL and the config offset with which a Connect worker's metadata begins, in every version of that protocol
+// (KIP-415). It returns only scheme, host and port, or "" for a worker without a REST server.
+func readWorker(metadata []byte) (advertised string, configOffset int64) {
 	var worker kmsg.ConnectMemberMetadata
 	_ = worker.ReadFrom(metadata) // the later fields do not matter
 	address, err := url.Parse(worker.URL)
 	if err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https" {
-		return ""
+		return "", 0
 	}
-	return address.Scheme + "://" + address.Host
+	return address.Scheme + "://" + address.Host, worker.ConfigOffset
 }

@@ -18,7 +18,7 @@ func TestWorkerURL(t *testing.T) {
 		"NOTUSED":                             "", // a dedicated MirrorMaker 2
 		"file://host/etc":                     "",
 	} {
-		if got := workerURL(workerMetadata(advertised)); got != want {
+		if got, _ := readWorker(workerMetadata(advertised)); got != want {
 			t.Errorf("%s gives %q, want %q", advertised, got, want)
 		}
 	}
@@ -28,7 +28,7 @@ func FuzzWorkerURL(f *testing.F) {
 	f.Add(workerMetadata("http://[::1]:8083/"))
 	f.Add([]byte{0, 1, 0, 9, 'h'})
 	f.Fuzz(func(t *testing.T, metadata []byte) {
-		if got := workerURL(metadata); got != "" && (!strings.HasPrefix(got, "http") || strings.ContainsAny(got, "@\n")) {
+		if got, _ := readWorker(metadata); got != "" && (!strings.HasPrefix(got, "http") || strings.ContainsAny(got, "@\n")) {
 			t.Errorf("got %q", got)
 		}
 	})
