@@ -43,13 +43,34 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 	if hasOnlyPastedResource && !slices.Contains(f.Resource.Sections, "checkpointConnector") {
 		return missingConnectorSection{f}
 	}
-	if reason := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass); reason != "" {
+	if reason := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass); reason != "" && !areOnlyReplacedOnesDown(f) {
 		return downConnector{activity.DownConnector(f, flow.CheckpointConnectorClass), reason}
 	}
 	if ms, isLong := timeWithoutTasks(f); isLong {
 		return connectorWithoutTasks{f, ms}
 	}
 	return nil
+}
+
+// areOnlyReplacedOnesDown reports whether each checkpoint connector that is down was stopped, and another runs with its filters.
+// A paused one still commits.
+func areOnlyReplacedOnesDown(f *flow.Flow) bool {
+	const class = flow.CheckpointConnectorClass
+	all := f.PerConnector(class)
+	for _, own := range all {
+		replacesIt := func(other *flow.Flow) bool {
+			differs := func(key string) bool {
+				return own.Setting(class, key).OrZero().Value != other.Setting(class, key).OrZero().Value
+			}
+			filters := []string{mm2.KeyGroups, mm2.KeyGroupsExclude, mm2.KeyTopics, mm2.KeyTopicsExclude}
+			return isConnectorRunning(other) && activity.ConnectorDownReason(other, class) == "" && !slices.ContainsFunc(filters, differs)
+		}
+		isReplaced := activity.PausedOrStoppedState(own, class) == snapshot.Stopped && slices.ContainsFunc(all, replacesIt)
+		if activity.ConnectorDownReason(own, class) != "" && !isReplaced {
+			return false
+		}
+	}
+	return true
 }
 
 // findFailedConnector is for a return flow, which needs no checkpoint connector. One that has failed is still a fault.
@@ -201,7 +222,7 @@ func (p downConnector) Finding() *finding.Finding {
 	if state != "" {
 		fd.Title = "The {connector} {is|are} " + strings.ToLower(string(state))
 	}
-	if state == snapshot.Paused {
+	if state == snapshot.Paused && f.IsGroupOffsetSyncOn() != tristate.No {
 		fd.Consequence = "It writes no new checkpoints, but still commits its old ones on " + f.Target + "."
 	}
 	return fd
