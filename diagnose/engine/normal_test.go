@@ -400,3 +400,22 @@ func TestOldTracesAreNotBlamedForALaggingJob(t *testing.T) {
 		t.Errorf("after a run on the target: %s: %s", lead.Code, lead.Cause)
 	}
 }
+
+func TestDeletedSourceConnectorIsNeverHealthy(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/lived-in/source-connector-deleted.json.gz")
+	r, _ := Run(s, Options{})
+	if lead := r.Findings[0]; lead.Title != "The flow has no source connector" || len(lead.Fixes[0].Steps) > 0 {
+		t.Errorf("%s: %s", lead.Code, lead.Cause)
+	}
+	s.Previous = nil
+	if r, rechecks := Run(s, Options{}); !strings.Contains(r.Flows[0].SignOfStop, "no source connector") || len(rechecks) == 0 {
+		t.Errorf("from one snapshot: %q, %v", r.Flows[0].SignOfStop, rechecks)
+	}
+}
+
+func TestStoppedCheckpointConnectorBesideItsReplacement(t *testing.T) {
+	r, _ := Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/lived-in/checkpoint-connector-replaced.json.gz"), Options{})
+	if r.Summary.Verdict != finding.VerdictHealthy {
+		t.Errorf("%s: %+v", r.Summary.Verdict, r.Findings)
+	}
+}

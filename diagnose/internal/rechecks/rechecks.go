@@ -26,7 +26,8 @@ import (
 func For(d *causes.Diagnosis, r *finding.Report, waits bool) []flow.RecheckRequest {
 	model := d.Model
 	requests := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
-		progressRechecks(model, r), arrivalRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r))
+		progressRechecks(model, r), arrivalRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r),
+		sourceConnectorRechecks(model))
 	if !waits {
 		return requests
 	}
@@ -79,6 +80,16 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 func arrivalRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
 	for i, f := range model.Flows {
 		if records := r.Flows[i].Records; records != nil && records.Why.Reason == finding.DoubtNoSignOfLife && f.InPreviousSnapshot() == nil {
+			return []flow.RecheckRequest{{AfterMs: lag.PickupMs}}
+		}
+	}
+	return nil
+}
+
+// sourceConnectorRechecks requests a second snapshot if only records that arrive could show a source connector on other workers.
+func sourceConnectorRechecks(model *flow.Model) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		if activity.LacksSourceConnector(f) && f.InPreviousSnapshot() == nil {
 			return []flow.RecheckRequest{{AfterMs: lag.PickupMs}}
 		}
 	}

@@ -111,6 +111,9 @@ func signOfStopOnClusters(f *flow.Flow) string {
 	if state, why := StatusOf(f).Process, StatusOf(f).Evidence; state == LivenessSuspect {
 		return strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
+	if LacksSourceConnector(f) && !HasLostSourceConnector(f) {
+		return "its workers have no source connector for this flow; if other workers run that, add their --connect-url"
+	}
 	if !IsSilent(f) || SourceConnectorDownReason(f) != "" || f.Model.IsFromPaste() {
 		return ""
 	}

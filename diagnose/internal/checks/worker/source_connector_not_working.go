@@ -35,7 +35,26 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 	if why := activity.ConnectorDownReason(f, flow.SourceConnectorClass); why != "" {
 		return stoppedSourceConnector{flow: activity.DownConnector(f, flow.SourceConnectorClass), why: why}
 	}
+	if activity.HasLostSourceConnector(f) {
+		return missingSourceConnector{f}
+	}
 	return nil
+}
+
+type missingSourceConnector struct{ flow *flow.Flow }
+
+func (p missingSourceConnector) Finding() *finding.Finding {
+	return &finding.Finding{
+		Title:       "The flow has no source connector",
+		Cause:       "the workers that run the checkpoint connector have no MirrorSourceConnector for " + p.flow.Name() + ", and the waiting records do not arrive",
+		Consequence: "No records are replicated to " + p.flow.Target + ".",
+	}
+}
+
+func (p missingSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
+	text := "Create the source connector again under its earlier name, by which it finds its stored offsets; under another, it replicates " +
+		"everything again. If other workers run it, add their --connect-url."
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow))
 }
 
 // findStoppedProcess reports a MirrorMaker 2 that is not running at all. Its tasks keep their last state in the status topic.
