@@ -13,16 +13,6 @@ func (p *printer) applicableFixes(f *finding.Finding) []*finding.Fix {
 	return answer.ApplicableFixes(p.report, f)
 }
 
-// LeadingFix returns the fix that the text report leads with, or nil, and one line that names the problem it solves.
-func LeadingFix(r *finding.Report) (fix *finding.Fix, problem string) {
-	p := newPrinter(r, Options{})
-	f := p.answer.Lead
-	if f == nil || len(f.Fixes) == 0 {
-		return nil, ""
-	}
-	return p.applicableFixes(f)[0], p.nameProblem(f)
-}
-
 func (p *printer) nameProblem(f *finding.Finding) string {
 	return strings.TrimPrefix(f.Flow+": ", ": ") + p.answer.Headline(f) + " (" + f.ID + ")"
 }
