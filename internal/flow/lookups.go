@@ -96,16 +96,6 @@ func (f *Flow) OtherFlows() []*Flow {
 	return out
 }
 
-// ReverseFlow returns the flow in the opposite direction, whether or not it is selected. It is nil if the input has none.
-func (f *Flow) ReverseFlow() *Flow {
-	for _, o := range f.OtherFlows() {
-		if o.Source == f.Target && o.Target == f.Source {
-			return o
-		}
-	}
-	return nil
-}
-
 func (f *Flow) OffsetSyncsCluster() *Cluster {
 	if f.SyncsCluster == f.Target {
 		return f.Dst

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
+	"github.com/mm2doctor/mm2doctor/internal/topology"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -43,6 +44,8 @@ type Model struct {
 	DisregardsMembers bool
 
 	coverage collected.Coverage
+	graph    *topology.Graph[*Flow] // of AllFlows
+	nodes    map[string]string      // the name in graph, by alias
 }
 
 // Flow is one source-to-target replication flow of a snapshot, with indexes and cached results.
@@ -122,6 +125,7 @@ func newModel(s *snapshot.Snapshot, clockCorrectionMs int64) *Model {
 	for i := range s.UnselectedFlows {
 		add(&s.UnselectedFlows[i]).isUnselected = true
 	}
+	model.buildGraph()
 	if s.Previous != nil {
 		e := newModel(s.Previous, clockCorrectionMs)
 		for _, f := range model.AllFlows {
