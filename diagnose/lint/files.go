@@ -19,6 +19,7 @@ type fileSet struct {
 	invalid     map[location]bool
 	flowsByName map[string][]*flow
 	flowsByFile map[string][]*flow
+	builtGraph  *flowGraph
 }
 
 func newFileSet(o Options) *fileSet {
@@ -83,7 +84,7 @@ func (all *fileSet) addItem(item loader.Item) problems {
 }
 
 func (all *fileSet) addSetup(s *setup) {
-	all.setups = append(all.setups, s)
+	all.setups, all.builtGraph = append(all.setups, s), nil
 	for _, f := range s.flows {
 		all.flowsByName[f.Name()] = append(all.flowsByName[f.Name()], f)
 		for _, file := range f.files() {

@@ -104,14 +104,27 @@ func mayOverlap(a, b nameFilter) bool {
 	if names, isPlain := includedNames(b.Filter); isPlain {
 		return mayPassBoth(names, b.Filter, a.Filter)
 	}
-	for _, p := range includePrefixes(a.Filter, b.ExcludePatterns()) {
-		for _, q := range includePrefixes(b.Filter, a.ExcludePatterns()) {
+	return mayStartAlike(includePrefixes(a.Filter, b.ExcludePatterns()), includePrefixes(b.Filter, a.ExcludePatterns()))
+}
+
+// mayStartAlike reports whether some name can begin with a prefix from each list.
+func mayStartAlike(a, b []string) bool {
+	for _, p := range a {
+		for _, q := range b {
 			if strings.HasPrefix(p, q) || strings.HasPrefix(q, p) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// topicPrefixes returns prefixes of which each topic that the flow replicates has one.
+func (f *flow) topicPrefixes() []string {
+	if filter := f.topicFilter(conf.SourceConnector); filter.isCompiled() {
+		return includePrefixes(filter.Filter, nil)
+	}
+	return []string{""}
 }
 
 func mayPassBoth(names []string, own, other *mm2.Filter) bool {
@@ -174,19 +187,24 @@ func literalPrefix(pattern string) string {
 	const literalChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 	pattern = strings.TrimPrefix(pattern, "^")
 	rest := strings.TrimLeft(pattern, literalChars)
-	prefix := pattern[:len(pattern)-len(rest)]
+	for strings.HasPrefix(rest, `\.`) {
+		rest = strings.TrimLeft(rest[len(`\.`):], literalChars)
+	}
+	prefix := unescapeDots(pattern[:len(pattern)-len(rest)])
 	if prefix != "" && hasAnyPrefix(rest, "*", "?", "{") {
 		return prefix[:len(prefix)-1] // the quantifier makes the last character optional
 	}
 	return prefix
 }
 
+func unescapeDots(pattern string) string { return strings.ReplaceAll(pattern, `\.`, ".") }
+
 // isFullyExcluded reports whether an exclude pattern cancels an include pattern. It recognizes only an identical pattern,
 // and a prefix followed by ".*". For example, excluding "ord.*" cancels "orders-[0-9]+".
 func isFullyExcluded(pattern string, excluded []string) bool {
 	return slices.ContainsFunc(excluded, func(exclude string) bool {
 		stem, isOpen := strings.CutSuffix(exclude, ".*")
-		isPrefixPattern := isOpen && stem == literalPrefix(stem)
-		return exclude == pattern || isPrefixPattern && strings.HasPrefix(literalPrefix(pattern), stem)
+		isPrefixPattern := isOpen && unescapeDots(stem) == literalPrefix(stem)
+		return exclude == pattern || isPrefixPattern && strings.HasPrefix(literalPrefix(pattern), literalPrefix(stem))
 	})
 }

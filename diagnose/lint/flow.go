@@ -28,6 +28,7 @@ type flow struct {
 	intendedEnabled bool             // the "enabled" key is malformed or missing, clearly by mistake
 	connectors      []conf.Connector // the connector definitions in the files; set only in Connect mode
 	filters         map[filterKey]compiledFilter
+	from, to        flowEnd // set when the graph is built
 }
 
 func newFlow(s *setup, resolved *conf.Flow) *flow {
@@ -102,48 +103,6 @@ func (f *flow) isSourceRunning() bool {
 	return !isSet || strings.EqualFold(state.Value, "running")
 }
 
-// maxSameNamedFlows limits the search for a flow's reverse flow in other deployments. If more flows than this have the
-// same name, such as a->b, they probably belong to unrelated environments, and only the flow's own deployment is
-// searched.
-const maxSameNamedFlows = 4
-
-// reverseFlows returns the flows between the same clusters in the opposite direction, from any of the files.
-func (f *flow) reverseFlows() (reverse []*flow) {
-	if f.Source == f.Target {
-		return nil
-	}
-	byName := f.setup.files.flowsByName
-	candidates := byName[f.Target+"->"+f.Source]
-	comparesFiles := max(len(candidates), len(byName[f.Name()])) <= maxSameNamedFlows
-	for _, other := range candidates {
-		if other.setup == f.setup || comparesFiles && f.hasOppositeAddresses(other) && !f.isNeverRenderedWith(other) {
-			reverse = append(reverse, other)
-		}
-	}
-	return reverse
-}
-
-func (f *flow) hasOppositeAddresses(other *flow) bool {
-	return shareAddress(f.setup.bootstrapOf(f.Source), other.setup.bootstrapOf(other.Target)) &&
-		shareAddress(f.setup.bootstrapOf(f.Target), other.setup.bootstrapOf(other.Source))
-}
-
-// isNeverRenderedWith reports whether two flows are in different branches of one template.
-func (f *flow) isNeverRenderedWith(other *flow) bool {
-	a, b := f.location(), other.location()
-	return a.file == b.file && f.setup.files.templateOf(a.file).InExclusiveBranches(a.line, b.line)
-}
-
-// reverseFlowForGroups returns a reverse flow that could commit offsets for the same groups, or nil.
-func (f *flow) reverseFlowForGroups() *flow {
-	for _, other := range f.reverseFlows() {
-		if other.runs() && other.HasComponent(conf.CheckpointConnector) && mayShareGroups(f, other) {
-			return other
-		}
-	}
-	return nil
-}
-
-func (f *flow) reverseSyncsGroupOffsets() bool {
-	return slices.ContainsFunc(f.reverseFlows(), func(other *flow) bool { return other.runs() && other.syncsGroupOffsets() })
+func (f *flow) isReplicating() bool {
+	return f.runs() && f.HasComponent(conf.SourceConnector) && f.isSourceRunning()
 }

@@ -28,6 +28,9 @@ type Options struct {
 	// SeparateFiles names the files that are each judged as a set of their own, such as the scripts of a directory: nothing shows
 	// whether they add to the other files or replace them. They never change the findings of another file.
 	SeparateFiles map[string]bool
+	// NestedFiles names the files that were found in subdirectories of a directory. Each subdirectory may be an environment, so
+	// their addresses are compared only with those of the files beside them.
+	NestedFiles map[string]bool
 	// separateFile is the one of SeparateFiles that is being judged, or "".
 	separateFile string
 	// upgradesFrom is the release that runs now, if Version is the goal of an upgrade.
@@ -137,15 +140,16 @@ var setupRules = []func(*setup) problems{
 	findTranslationBugs,
 	findConfigProvidersBug,
 	findUnusableActiveSide,
-	findDedicatedWorkerCollisions,
 }
 
 // fileSetRules compare flows with each other, which may be in different files.
 var fileSetRules = []func(*fileSet) problems{
 	findOppositeFlows,
-	findFanInsAndCycles,
+	findUnprefixedConflicts,
+	findPrefixedDetours,
+	findSharedOffsetSyncs,
+	findSharedDedicatedWorkers,
 	findResourceWorkerCollisions,
-	findAliasLoops,
 }
 
 // whenRunning limits a rule to the flows that are enabled, or that are disabled only by a mistake in the file.

@@ -16,11 +16,14 @@ type draft struct {
 	at             location
 	otherLocations []location // other locations of the same problem
 	flow           string
-	cause          string
-	consequence    string
-	observed       finding.NamedValues
-	bugs           []string
-	fixes          []remedy
+	// namedFlows are those that cause names, if it is about several. furtherFlows have the same finding on the same line.
+	namedFlows, furtherFlows []string
+	needsFixForEachFlow      bool // the words of the fix cover none of furtherFlows
+	cause                    string
+	consequence              string
+	observed                 finding.NamedValues
+	bugs                     []string
+	fixes                    []remedy
 	// repeats is the slug of an error that makes this finding needless, if it is on the same line and advises the same change.
 	repeats finding.Slug
 	// effects are the findings that follow from this one, and were merged into it.
@@ -111,6 +114,7 @@ func (r *report) addDraft(d draft) {
 	if d.severity > kept.severity {
 		*kept, d = d, *kept
 	}
+	kept.addRepeat(d)
 	if kept.flow != d.flow && len(kept.fixes) > 0 && len(d.fixes) > 0 {
 		kept.fixes[0].forOneFlow().join(d.fixes[0].forOneFlow())
 	}
@@ -145,6 +149,7 @@ func (r *report) findingOf(d draft) finding.Finding {
 			f.Subjects = append(f.Subjects, other.subject())
 		}
 	}
+	r.nameAllFlows(d, &f)
 	restoreAliasPlaceholders(&f, r.files.templateOf(d.at.file).AliasPlaceholders)
 	f.Parts = r.partsOf(d, f.Fixes)
 	return f

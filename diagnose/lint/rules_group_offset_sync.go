@@ -41,7 +41,7 @@ func (f *flow) isGroupOffsetSyncKnownOff() bool {
 }
 
 // shouldLeaveSyncTo reports whether the reverse flow rather than f should sync group offsets. It prefers the flow from
-// the cluster where consumers run (`expect.activeSide` in .mm2doctor.yaml), or else the flow defined first.
+// the cluster where consumers run (`expect.activeSide` in .mm2doctor.yaml), or else the flow that is written first.
 func (f *flow) shouldLeaveSyncTo(reverse *flow) bool {
 	all := f.setup.files
 	switch all.opts.Expect.ActiveCluster {
@@ -50,12 +50,7 @@ func (f *flow) shouldLeaveSyncTo(reverse *flow) bool {
 	case f.Source:
 		return false
 	}
-	here, there := f.at[conf.CheckpointConnector], reverse.at[conf.CheckpointConnector]
-	return cmp.Or(
-		cmp.Compare(all.order[here.file], all.order[there.file]),
-		cmp.Compare(here.line, there.line),
-		cmp.Compare(f.Name(), reverse.Name()),
-	) >= 0
+	return comparePositions(f, reverse) >= 0
 }
 
 type disabledGroupOffsetSync struct {

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,154 +11,211 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// findFanInsAndCycles checks, in each deployment, the flows that keep topic names: several of them must not write to
-// the same target topics, and they must not form a cycle.
-func findFanInsAndCycles(all *fileSet) (found problems) {
-	for _, s := range all.setups {
-		found = slices.Concat(found, findFanIns(s), findCycles(s))
+// findUnprefixedConflicts checks the flows that keep topic names: they must not form a ring, bring one stream to a cluster twice,
+// or fill one topic from several sources.
+func findUnprefixedConflicts(all *fileSet) (found problems) {
+	g := all.graph()
+	rings, paths := map[string]identityRing{}, map[flowPair]twoPaths{}
+	for routes := range g.unprefixedRoutes {
+		for _, ring := range ringsAmong(routes) {
+			rings[fmt.Sprint(locationsOf(ring.flows, (*flow).location), namesOf(ring.flows...))] = ring
+		}
+		for _, p := range twoPathsAmong(routes) {
+			if known, isKnown := paths[p.lastFlows()]; !isKnown || len(p.flows()) < len(known.flows()) {
+				paths[p.lastFlows()] = p
+			}
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(rings)) {
+		found = append(found, rings[key])
+	}
+	for _, last := range slices.SortedFunc(maps.Keys(paths), comparePairs) {
+		found = append(found, paths[last])
+	}
+	isFanIn := func(a, b *flow) bool {
+		_, isOneStream := paths[flowPair{a, b}]
+		return !isOneStream && (a.Source != b.Source || !a.from.mayBe(b.from)) && !a.isAlternativeTo(b)
+	}
+	for _, cluster := range g.Clusters() {
+		keeping := flowsWhere(g.Into(cluster), func(f *flow) bool { return f.isReplicating() && f.keepsTopicNames() })
+		for _, flows := range conflictingGroups(keeping, isFanIn) {
+			found = append(found, fanIn{flows})
+		}
 	}
 	return found
 }
 
-// findFanIns reports several sources that replicate into the same topics on one target.
-func findFanIns(s *setup) (found problems) {
-	firstInto := map[string]*flow{}
-	for _, f := range s.flows {
-		if !f.runs() || !f.keepsTopicNames() {
-			continue
-		}
-		if first := firstInto[f.Target]; first == nil {
-			firstInto[f.Target] = f
-		} else if mayShareTopics(first, f) {
-			found = append(found, fanIn{flowPair{first, f}})
-		}
-	}
-	return found
-}
-
-type fanIn struct{ flowPair }
+// fanIn is several sources that replicate into the same topics on one target.
+type fanIn struct{ flows []*flow }
 
 func (p fanIn) describe() draft {
-	f := p.second
+	f, later := p.flows[1], locationsOf(p.flows[1:], (*flow).policyLocation)
 	return draft{
-		slug:     slugs.IdentityFanIn,
-		severity: finding.Warning,
-		at:       f.policyLocation(),
-		flow:     f.Name(),
-		cause:    fmt.Sprintf("%s and %s both keep topic names and write to the same topics on %s.", p.first.Name(), f.Name(), f.Target),
-		consequence: "Records from both sources are mixed in one topic, and groups with the same name overwrite each other's " +
-			"offsets.",
+		slug:           slugs.IdentityFanIn,
+		severity:       finding.Warning,
+		at:             later[0],
+		otherLocations: later[1:],
+		flow:           f.Name(),
+		namedFlows:     namesOf(p.flows...),
+		cause: fmt.Sprintf("%s %s keep topic names and write to the same topics on %s.",
+			joinWithAnd(labelsOf(p.flows...)), bothOrAll(p.flows), f.Target),
+		consequence: fmt.Sprintf("Records from %s sources are mixed in one topic, and groups with the same name overwrite each "+
+			"other's offsets.", bothOrAll(p.flows)),
 		fixes: f.setup.textOnlyFix("Use DefaultReplicationPolicy, or make each flow replicate different topics. " + newPolicyRenames),
 	}
 }
 
-// maxCycleClusters limits the search for cycles, whose number grows with the factorial of the number of clusters.
-const maxCycleClusters = 8
+// identityRing is a ring such as a->b->c->a in which no flow prefixes topic names. It begins with the flow that is written first.
+type identityRing struct{ flows []*flow }
 
-// findCycles reports cycles such as a->b->c->a in which no flow prefixes topic names, so records are replicated forever.
-func findCycles(s *setup) (found problems) {
-	if s.Deployment == nil || len(s.Clusters) > maxCycleClusters {
-		return nil
-	}
-	leaving := map[string][]*flow{}
-	for _, f := range s.flows {
-		if f.isReplicating() && f.keepsTopicNames() && !f.hasTransforms() {
-			leaving[f.Source] = append(leaving[f.Source], f)
+// ringsAmong leaves rings of two flows to findOppositeFlows.
+func ringsAmong(routes []route) (rings []identityRing) {
+	for _, r := range routes {
+		if flows := flowsOf(r); r.IsRing() && len(flows) > 2 {
+			first := slices.Index(flows, slices.MinFunc(flows, comparePositions))
+			rings = append(rings, identityRing{slices.Concat(flows[first:], flows[:first])})
 		}
 	}
-	// Each cycle is found once, from the alias that sorts first. findOppositeFlows covers cycles of two flows.
-	var extend func(start, cluster string, path []*flow)
-	extend = func(start, cluster string, path []*flow) {
-		for _, f := range leaving[cluster] {
-			longer := append(slices.Clone(path), f)
-			isVisited := slices.ContainsFunc(path, func(earlier *flow) bool { return earlier.Target == f.Target })
-			if f.Target == start && len(longer) > 2 && allMayShareTopics(longer) {
-				found = append(found, identityCycle{longer})
-			} else if f.Target > start && !isVisited {
-				extend(start, f.Target, longer)
-			}
-		}
-	}
-	for _, c := range s.Clusters {
-		extend(c.Alias, c.Alias, nil)
-	}
-	return found
+	return rings
 }
 
-func allMayShareTopics(flows []*flow) bool {
-	for i, f := range flows {
-		if slices.ContainsFunc(flows[:i], func(other *flow) bool { return !mayShareTopics(f, other) }) {
-			return false
-		}
-	}
-	return true
-}
-
-type identityCycle struct{ flows []*flow }
-
-func (p identityCycle) describe() draft {
-	var names []string
-	var locations []location
-	for _, f := range p.flows {
-		names, locations = append(names, f.Name()), append(locations, f.location())
-	}
+func (p identityRing) describe() draft {
 	last := p.flows[len(p.flows)-1]
 	return draft{
 		slug:           slugs.IdentityLoop,
 		severity:       finding.Error,
 		at:             last.policyLocation(),
-		otherLocations: locations,
+		otherLocations: locationsOf(p.flows, (*flow).location),
 		flow:           last.Name(),
-		cause: strings.Join(names, ", ") + " form a cycle, keep topic names, and have overlapping topic filters. " +
+		namedFlows:     namesOf(p.flows...),
+		cause: strings.Join(labelsOf(p.flows...), ", ") + " form a cycle, keep topic names, and have overlapping topic filters. " +
 			"IdentityReplicationPolicy cannot detect that a record came from another cluster.",
 		consequence: "Each record is replicated in a loop forever.",
 		fixes:       last.setup.textOnlyFix("Remove one of the flows, or use DefaultReplicationPolicy. " + newPolicyRenames),
 	}
 }
 
-// findAliasLoops reports two deployments that replicate in opposite directions under the same flow name, such as a->b.
-// Loop prevention then fails: each flow skips the topics named b.*, but the topics that the other creates are named a.*.
-func findAliasLoops(all *fileSet) (found problems) {
-	for _, sameNamed := range all.flowsByName {
-		if len(sameNamed) > maxSameNamedFlows {
-			continue
+// twoPaths is one stream that reaches one topic twice. The shorter path is the first.
+type twoPaths struct{ first, second []*flow }
+
+// twoPathsAmong takes the routes of one stream, the shortest first.
+func twoPathsAmong(routes []route) (found []twoPaths) {
+	firstTo := map[string][]*flow{}
+	for _, r := range slices.DeleteFunc(slices.Clone(routes), turnsBack) {
+		p := twoPaths{firstTo[r.To.Cluster], flowsOf(r)}
+		if p.first == nil {
+			firstTo[r.To.Cluster] = p.second
+		} else if last := p.lastFlows(); last.first.from.cluster != last.second.from.cluster && canCarryOneStream(p.flows()) {
+			found = append(found, p)
 		}
-		for i, f := range sameNamed {
-			linksTwoClusters := !shareAddress(f.setup.bootstrapOf(f.Source), f.setup.bootstrapOf(f.Target))
-			for _, earlier := range sameNamed[:i] {
-				pair := flowPair{first: earlier, second: f}
-				if linksTwoClusters && f.hasOppositeAddresses(earlier) && pair.both((*flow).replicatesOwnPrefix) {
-					found = append(found, aliasLoop{pair})
-				}
+	}
+	return found
+}
+
+func (p twoPaths) flows() []*flow { return slices.Concat(p.first, p.second) }
+
+// lastFlows returns the two flows that write to the topic, sorted by position.
+func (p twoPaths) lastFlows() flowPair {
+	return orderedPair(p.first[len(p.first)-1], p.second[len(p.second)-1])
+}
+
+func (p twoPaths) describe() draft {
+	last, labels := p.lastFlows(), labelsOf(p.flows()...)
+	first, second := labels[:len(p.first)], labels[len(p.first):]
+	return draft{
+		slug:       slugs.RecordsArriveTwice,
+		formerSlug: slugs.IdentityFanIn,
+		severity:   finding.Warning,
+		at:         last.second.policyLocation(),
+		flow:       last.second.Name(),
+		namedFlows: namesOf(p.flows()...),
+		cause: fmt.Sprintf("Records of %s reach the same topics on %s twice: through %s, and through %s. All of these flows keep "+
+			"topic names.", p.first[0].Source, last.second.Target, joinWithAnd(first), joinWithAnd(second)),
+		consequence: "Each record is stored twice, and both flows commit their own offsets for a group.",
+		fixes: last.second.setup.textOnlyFix("Replicate each topic through only one of %s and %s at a time. Keep the one from the "+
+			"cluster on which its producers run. A flow that starts later begins at the start of each topic, unless it is given "+
+			"source offsets (MM2D-407).", first[len(first)-1], second[len(second)-1]),
+	}
+}
+
+// findPrefixedDetours notes topics that reach a cluster directly and through a third one, under two names. That is how a standby
+// is kept during a migration, and how a mesh works, so it is no fault.
+func findPrefixedDetours(all *fileSet) (found problems) {
+	g := all.graph()
+	prefixes := func(f *flow) bool { return f.isReplicating() && f.Policy().PrefixesNames() && !f.hasTransforms() }
+	for _, direct := range flowsWhere(g.flows, prefixes) {
+		for first, second := range g.detoursOf(direct) {
+			if !prefixes(first) || !prefixes(second) || direct.isAlternativeTo(second) || !canCarryOneStream([]*flow{direct, first}) {
+				continue
+			}
+			if topic := topicOfDetour(direct, first, second); topic != "" {
+				found = append(found, prefixedDetour{direct, first, second, topic})
+				break
 			}
 		}
 	}
 	return found
 }
 
-// replicatesOwnPrefix reports whether a flow replicates topics that are already prefixed with its source alias.
-func (f *flow) replicatesOwnPrefix() bool {
-	if !f.isReplicating() || !f.Policy().PrefixesNames() {
-		return false
+// detoursOf yields the pairs of flows that lead from a flow's source to its target through a third cluster.
+func (g *flowGraph) detoursOf(direct *flow) func(yield func(first, second *flow) bool) {
+	from, to := direct.from.cluster, direct.to.cluster
+	return func(yield func(first, second *flow) bool) {
+		if len(g.From(from)) < 2 || len(g.Into(to)) < 2 {
+			return
+		}
+		for _, first := range g.From(from) {
+			if via := first.to.cluster; first.runs() && via != to && via != from {
+				for _, second := range g.Between(via, to) {
+					if !yield(first, second) {
+						return
+					}
+				}
+			}
+		}
 	}
-	filter := f.topicFilter(conf.SourceConnector)
-	return filter.isCompiled() && filter.Decide(f.topicPrefix()+"orders").Passes()
 }
 
-type aliasLoop struct{ flowPair }
+// topicOfDetour returns a topic that takes both ways, or "".
+func topicOfDetour(direct, first, second *flow) string {
+	for _, topic := range slices.Concat(direct.exampleTopics(), first.exampleTopics()) {
+		if direct.replicates(topic) && first.replicates(topic) && second.replicates(first.topicPrefix()+topic) {
+			return topic
+		}
+	}
+	return ""
+}
 
-func (p aliasLoop) describe() draft {
-	f := p.second
+// exampleTopics returns names that the flow probably replicates.
+func (f *flow) exampleTopics() (names []string) {
+	for _, pattern := range alternativesOf(f.topicFilter(conf.SourceConnector).include.Value) {
+		names = append(names, exampleName.Replace(strings.ReplaceAll(pattern, ".*", "TOPIC")))
+	}
+	return names
+}
+
+// replicates reports whether the source connector is known to replicate a topic of this name.
+func (f *flow) replicates(topic string) bool {
+	filter := f.topicFilter(conf.SourceConnector)
+	isCycle, _ := f.Policy().IsCycle(topic, f.Target)
+	return filter.isCompiled() && filter.Decide(topic).Passes() && !isCycle
+}
+
+type prefixedDetour struct {
+	direct, first, second *flow
+	topic                 string
+}
+
+func (p prefixedDetour) describe() draft {
+	labels := labelsOf(p.direct, p.first, p.second)
 	return draft{
-		slug:           slugs.AliasLoop,
-		severity:       finding.Error,
-		at:             f.location(),
-		otherLocations: []location{p.first.location()},
-		flow:           f.Name(),
-		cause: fmt.Sprintf("The two flows named %s run in opposite directions, and each calls the other cluster %s. "+
-			"Neither recognizes topics that were already replicated: %[3]sorders becomes %[3]s%[3]sorders, and so on.",
-			f.Name(), f.Source, f.topicPrefix()),
-		consequence: "Each record is replicated back and forth forever, into more and more topics.",
-		fixes:       f.setup.textOnlyFix("Give each cluster its own alias, and use the same aliases in both files."),
+		slug:       slugs.RecordsArriveTwice,
+		severity:   finding.Info,
+		at:         p.second.location(),
+		flow:       p.second.Name(),
+		namedFlows: namesOf(p.direct, p.first, p.second),
+		cause: fmt.Sprintf("Records of %s reach %s under two names: as %s through %s, and as %s through %s and %s. A consumer that "+
+			"subscribes to both gets each record twice.", p.direct.Source, p.direct.Target, p.direct.topicPrefix()+p.topic, labels[0],
+			p.second.topicPrefix()+p.first.topicPrefix()+p.topic, labels[1], labels[2]),
 	}
 }

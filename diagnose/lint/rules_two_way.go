@@ -3,7 +3,6 @@ package lint
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -13,16 +12,10 @@ import (
 
 // findOppositeFlows checks each pair of flows that replicate between the same clusters in opposite directions.
 func findOppositeFlows(all *fileSet) (found problems) {
-	isChecked := map[flowPair]bool{}
-	for _, s := range all.setups {
-		for _, f := range s.flows {
-			for _, reverse := range f.reverseFlows() {
-				pair := flowPair{first: f, second: reverse}
-				if !f.runs() || !reverse.runs() || isChecked[pair.swapped()] {
-					continue
-				}
-				isChecked[pair] = true
-				found = slices.Concat(found, findTwoWayGroupSync(pair), findSharedOffsetSyncsTopic(pair), findTwoWayLoop(pair))
+	for _, f := range flowsWhere(all.graph().flows, (*flow).runs) {
+		for _, reverse := range f.reverseFlows() {
+			if pair := (flowPair{first: f, second: reverse}); reverse.runs() && comparePositions(f, reverse) < 0 {
+				found = append(append(found, findTwoWayGroupSync(pair)...), findTwoWayLoop(pair)...)
 			}
 		}
 	}
@@ -30,6 +23,22 @@ func findOppositeFlows(all *fileSet) (found problems) {
 }
 
 type flowPair struct{ first, second *flow }
+
+func orderedPair(a, b *flow) flowPair {
+	if comparePositions(a, b) > 0 {
+		return flowPair{first: b, second: a}
+	}
+	return flowPair{first: a, second: b}
+}
+
+func comparePairs(a, b flowPair) int {
+	return cmp.Or(comparePositions(a.first, b.first), comparePositions(a.second, b.second))
+}
+
+func (p flowPair) names() []string { return namesOf(p.first, p.second) }
+
+// label names both flows, as in "a->b and b->a".
+func (p flowPair) label() string { return joinWithAnd(labelsOf(p.first, p.second)) }
 
 func (p flowPair) swapped() flowPair { return flowPair{first: p.second, second: p.first} }
 
@@ -42,6 +51,9 @@ func (p flowPair) either(is func(*flow) bool) bool { return is(p.first) || is(p.
 func findTwoWayGroupSync(pair flowPair) problems {
 	if !pair.both((*flow).syncsGroupOffsets) || !pair.either((*flow).isSourceRunning) || !mayShareGroups(pair.first, pair.second) {
 		return nil
+	}
+	if pair.first.Name() == pair.second.Name() || isAliasLoop(pair) {
+		return nil // the advice names the clusters by their aliases, so those have to agree first
 	}
 	return problems{twoWayGroupSync{pair}}
 }
@@ -70,54 +82,14 @@ func (p twoWayGroupSync) describe() draft {
 		at:             at,
 		otherLocations: []location{other},
 		flow:           p.first.Name(),
+		namedFlows:     p.names(),
 		bugs:           []string{"KAFKA-18995"},
-		cause: fmt.Sprintf("%s and %s sync the offsets of the same groups, and MirrorMaker 2 does not know which cluster is ahead "+
-			"(KAFKA-18995, open). %s", p.first.Name(), p.second.Name(),
+		cause: fmt.Sprintf("%s sync the offsets of the same groups, and MirrorMaker 2 does not know which cluster is ahead "+
+			"(KAFKA-18995, open). %s", p.label(),
 			finding.DescribeTwoWayOverwrite(overwrite, p.first.topicPrefix()+"TOPIC", p.first.Target)),
 		consequence: "Such a group skips records, or consumes them again.",
 		fixes: p.second.setup.textOnlyFix("Sync group offsets in one direction only. While the groups run on %s, set %s. "+
 			"While they run on %s, set %s instead.", p.first.Source, turnOff(p.second), p.second.Source, turnOff(p.first)),
-	}
-}
-
-// findSharedOffsetSyncsTopic reports opposite flows that write to the same offset-syncs topic. That happens if one has
-// offset-syncs.topic.location=target and the other has source. The key of an offset sync names no cluster, so the two
-// flows' syncs get mixed up if both clusters have a topic of the same name.
-func findSharedOffsetSyncsTopic(pair flowPair) problems {
-	if pair.second.hasSyncsOnTarget() {
-		pair = pair.swapped()
-	}
-	onTarget, onSource := pair.first, pair.second
-	if !onTarget.hasSyncsOnTarget() || onSource.hasSyncsOnTarget() || !pair.both((*flow).isReplicating) {
-		return nil
-	}
-	isKnown := onSource.setting(conf.SourceConnector, mm2.KeyOffsetSyncsLocation).isValid && onSource.isComplete(conf.SourceConnector)
-	isSameName := onTarget.Policy().InternalSeparator == onSource.Policy().InternalSeparator
-	if !isKnown || !isSameName || !mayShareTopics(onTarget, onSource) {
-		return nil
-	}
-	return problems{sharedOffsetSyncsTopic{pair}}
-}
-
-func (f *flow) isReplicating() bool {
-	return f.runs() && f.HasComponent(conf.SourceConnector) && f.isSourceRunning()
-}
-
-type sharedOffsetSyncsTopic struct{ flowPair }
-
-func (p sharedOffsetSyncsTopic) describe() draft {
-	f := p.first
-	return draft{
-		slug:     slugs.OffsetSyncsShared,
-		severity: finding.Warning,
-		at:       f.setting(conf.SourceConnector, mm2.KeyOffsetSyncsLocation).location(),
-		flow:     f.Name(),
-		cause: fmt.Sprintf("%s writes its offset syncs to the target and %s to the source, so both write to %s on %s.",
-			f.Name(), p.second.Name(), mm2.OffsetSyncsTopic(f.Source, f.Policy().InternalSeparator), f.Target),
-		consequence: "If both clusters have a topic with the same name, its offsets are translated with the offset syncs of " +
-			"the other direction.",
-		fixes: f.setup.textOnlyFix("Use the same %s in both directions, or make them replicate topics with different names.",
-			mm2.KeyOffsetSyncsLocation),
 	}
 }
 
@@ -132,6 +104,9 @@ func findTwoWayLoop(pair flowPair) problems {
 		if topic := findGrowingTopic(p.first, p.second); topic != "" {
 			return problems{mixedPolicyLoop{keeping: p.first, prefixing: p.second, topic: topic}}
 		}
+	}
+	if isAliasLoop(pair) {
+		return problems{aliasLoop{pair}}
 	}
 	if pair.first.setup != pair.second.setup && !pair.both((*flow).isSourceRunning) {
 		return nil // a deployment that is kept ready for failback
@@ -181,7 +156,8 @@ func (p identityLoop) describe() draft {
 		at:             p.second.policyLocation(),
 		otherLocations: []location{p.first.location()},
 		flow:           p.second.Name(),
-		cause:          fmt.Sprintf("%s and %s both keep topic names, and their topic filters overlap%s", p.first.Name(), p.second.Name(), detail),
+		namedFlows:     p.names(),
+		cause:          fmt.Sprintf("%s both keep topic names, and their topic filters overlap%s", p.label(), detail),
 		consequence:    "Each record is replicated back and forth forever.",
 		fixes:          p.second.setup.textOnlyFix("Replicate each topic in one direction only, or use DefaultReplicationPolicy. " + newPolicyRenames),
 	}
@@ -200,12 +176,46 @@ func (p mixedPolicyLoop) describe() draft {
 		at:             p.keeping.policyLocation(),
 		otherLocations: []location{p.prefixing.location()},
 		flow:           p.keeping.Name(),
+		namedFlows:     namesOf(p.keeping, p.prefixing),
 		cause: fmt.Sprintf("%s keeps topic names, and %s adds the prefix %s. The prefixed topics come back through %s under "+
 			"their new names and are replicated again: %s, %s, and so on.",
 			p.keeping.Name(), p.prefixing.Name(), prefix, p.keeping.Name(), prefix+p.topic, prefix+prefix+p.topic),
 		consequence: "Each record is replicated back and forth forever, into more and more topics.",
 		fixes: p.keeping.setup.textOnlyFix("Use the same replication policy for both flows; with IdentityReplicationPolicy, " +
 			"replicate each topic in one direction only."),
+	}
+}
+
+// isAliasLoop reports whether opposite flows that prefix topic names fail to recognize each other's topics. A flow skips the topics
+// that have its target's alias in their names, which works only if the other flow calls that cluster the same.
+func isAliasLoop(pair flowPair) bool {
+	if !pair.both(func(f *flow) bool { return f.isReplicating() && f.Policy().PrefixesNames() }) {
+		return false
+	}
+	takesBack := func(f, other *flow) bool {
+		return f.Target != other.Source && f.replicates(other.topicPrefix()+f.topicPrefix()+"orders")
+	}
+	return takesBack(pair.first, pair.second) && takesBack(pair.second, pair.first)
+}
+
+type aliasLoop struct{ flowPair }
+
+func (p aliasLoop) describe() draft {
+	f := p.second
+	mistake := fmt.Sprintf("The two flows named %s run in opposite directions, and each calls the other cluster %s.", f.Name(), f.Source)
+	if f.Name() != p.first.Name() {
+		mistake = p.label() + " run in opposite directions between the same clusters, under different aliases."
+	}
+	return draft{
+		slug:           slugs.AliasLoop,
+		severity:       finding.Error,
+		at:             f.location(),
+		otherLocations: []location{p.first.location()},
+		flow:           f.Name(),
+		cause: fmt.Sprintf("%s Neither recognizes topics that were already replicated: %[2]sorders becomes %[3]s%[2]sorders, and so on.",
+			mistake, p.first.topicPrefix(), f.topicPrefix()),
+		consequence: "Each record is replicated back and forth forever, into more and more topics.",
+		fixes:       f.setup.textOnlyFix("Give each cluster its own alias, and use the same aliases in both files."),
 	}
 }
 
@@ -228,11 +238,12 @@ func (p twoWayFlows) describe() draft {
 		at = p.second.enabledSetting().location()
 	}
 	return draft{
-		slug:     slugs.TwoWayFlows,
-		severity: finding.Info,
-		at:       at,
-		flow:     p.second.Name(),
-		cause: fmt.Sprintf("%s and %s are both enabled. %s; for failback, offsets on target topics are translated only by "+
-			"tools (MM2D-216).", p.first.Name(), p.second.Name(), protection),
+		slug:       slugs.TwoWayFlows,
+		severity:   finding.Info,
+		at:         at,
+		flow:       p.second.Name(),
+		namedFlows: p.names(),
+		cause: fmt.Sprintf("%s are both enabled. %s; for failback, offsets on target topics are translated only by "+
+			"tools (MM2D-216).", p.label(), protection),
 	}
 }

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -130,82 +129,36 @@ func (p sharedStorageTopic) describe() draft {
 	}
 }
 
-// findDedicatedWorkerCollisions reports flows into one cluster whose workers share a group.id or a storage topic.
-// connect-mirror-maker starts a Connect cluster for each flow, also for a disabled one that emits heartbeats.
-func findDedicatedWorkerCollisions(s *setup) (found problems) {
-	if s.mode != mm2.ModeDedicated {
-		return nil
-	}
-	type use struct{ cluster, value string }
-	for _, key := range workerIdentityKeys {
-		firstUser := map[use]*flow{}
-		for _, f := range s.flows {
-			shared := f.setting(conf.Worker, key)
-			if hasWorker := f.HasHerder || f.intendedEnabled; !hasWorker || !shared.isGiven() {
-				continue
-			}
-			id := use{f.Target, strings.TrimSpace(shared.Value)}
-			other := firstUser[id]
-			if other != nil && (other.runs() || f.runs()) {
-				found = append(found, dedicatedWorkerCollision{shared, other})
-			}
-			if other == nil || !other.runs() {
-				firstUser[id] = f
-			}
-		}
-	}
-	return found
-}
-
-type dedicatedWorkerCollision struct {
-	shared setting
-	other  *flow
-}
-
-func (p dedicatedWorkerCollision) describe() draft {
-	f := p.shared.flow
-	d := draft{
-		slug:     slugs.WorkerGroupCollision,
-		severity: finding.Error,
-		at:       p.shared.location(),
-		flow:     f.Name(),
-		cause: fmt.Sprintf("The workers of %s and %s both connect to %s and have the same %s, %s.",
-			p.other.Name(), f.Name(), f.Target, p.shared.key, p.shared.Value),
-		consequence: workerCollisionConsequence,
-		fixes:       p.shared.removeFix("Remove %s: by default it is different for each source.", p.shared.OriginalKey),
-	}
-	for _, idle := range []*flow{p.other, f} {
-		if !idle.runs() {
-			d.severity = finding.Warning
-			d.cause += fmt.Sprintf(" %s is disabled but still has a worker for heartbeats; %[1]s.emit.heartbeats.enabled = false "+
-				"removes it.", idle.Name())
-		}
-	}
-	return d
-}
-
-// findResourceWorkerCollisions reports Strimzi resources whose workers share a group.id or storage topic on one cluster.
+// findResourceWorkerCollisions reports Strimzi resources whose workers share a group.id or storage topic on one cluster. Resources
+// beside each other are taken to run in one Kubernetes cluster, where a service name is enough to identify a Kafka cluster.
 func findResourceWorkerCollisions(all *fileSet) (found problems) {
-	type use struct{ key, value, address, namespace string }
+	type use struct {
+		workerName
+		scope, server string
+	}
 	firstUser := map[use]setting{}
-	for _, s := range all.setups {
-		if s.mode != mm2.ModeStrimzi || len(s.flows) == 0 {
+	for _, f := range all.graph().flows {
+		s := f.setup
+		if s.mode != mm2.ModeStrimzi || f != s.flows[0] { // all flows of a resource share its workers
 			continue
 		}
-		f := s.flows[0] // all flows of a resource share its workers
-		address := strings.TrimSpace(s.bootstrapOf(f.StrimziMirror.ConnectClusterAlias))
-		if address == "" || isUnresolved(address) {
+		servers := s.bootstrapOf(f.StrimziMirror.ConnectClusterAlias)
+		cluster, scope := newAddress(servers, f.namespace()), f.scope()
+		if cluster.text == "" || isUnresolved(servers) {
 			continue
+		}
+		if cluster.isGlobal() {
+			scope = ""
 		}
 		for _, key := range workerIdentityKeys {
 			e, ok := f.SettingOrDefault(conf.Worker, key)
 			if !ok || isUnresolved(e.Value) {
 				continue
 			}
-			id, own := use{key, e.Value, address, namespaceOf(address, f.StrimziMirror)}, f.newSetting(conf.Worker, key, e)
+			id, own := use{workerName{key, e.Value}, scope, cluster.firstServer()}, f.newSetting(conf.Worker, key, e)
 			if other, isTaken := firstUser[id]; !isTaken {
 				firstUser[id] = own
-			} else if !isSameResource(other.flow.StrimziMirror, f.StrimziMirror) && !areInOppositeSites(other.flow, f, address) {
+			} else if !isSameResource(other.flow.StrimziMirror, f.StrimziMirror) && !areInOppositeSites(other.flow, f, cluster) {
 				found = append(found, resourceWorkerCollision{own: own, other: other})
 			}
 		}
@@ -219,19 +172,9 @@ func isSameResource(a, b *conf.StrimziMirror) bool {
 
 // areInOppositeSites reports whether two resources replicate in opposite directions, each into the Kafka cluster behind
 // a service name of its own Kubernetes cluster. The same address then stands for two different clusters.
-func areInOppositeSites(a, b *flow, address string) bool {
-	host, _, _ := strings.Cut(address, ":")
-	isServiceName := !strings.Contains(host, ".") || strings.Contains(host+".", ".svc.")
+func areInOppositeSites(a, b *flow, cluster address) bool {
 	areOpposite := a.Source == b.Target && a.Target == b.Source
-	return isServiceName && areOpposite && a.StrimziMirror.ConnectClusterAlias != b.StrimziMirror.ConnectClusterAlias
-}
-
-// namespaceOf returns the resource's namespace if address is an unqualified Kubernetes service name, else "".
-func namespaceOf(address string, m *conf.StrimziMirror) string {
-	if host, _, _ := strings.Cut(address, ":"); strings.Contains(host, ".") {
-		return ""
-	}
-	return m.Namespace
+	return !cluster.isGlobal() && areOpposite && a.StrimziMirror.ConnectClusterAlias != b.StrimziMirror.ConnectClusterAlias
 }
 
 type resourceWorkerCollision struct{ own, other setting }

@@ -44,12 +44,10 @@ func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	if d.Deployment != nil && !hasMalformedClusters(s.props) {
 		s.Deployment = d.Deployment
 		for _, resolved := range s.Flows {
-			f := newFlow(s, resolved)
-			for _, component := range allConnectors {
-				f.at[component] = s.flowLocation(resolved)
-			}
-			s.flows = append(s.flows, f)
+			s.flows = append(s.flows, newDedicatedFlow(s, resolved))
 		}
+		// A finding about a shared line names the first flow, which must not depend on the order of "clusters".
+		slices.SortStableFunc(s.flows, compareRunningFirst)
 	}
 	all.addSetup(s)
 	if wasRejected := len(s.props.Entries) == 0 && len(found) > 0; wasRejected {
@@ -58,6 +56,14 @@ func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	found = append(found, checkEntries(s)...)
 	markIntendedFlows(s)
 	return found
+}
+
+func newDedicatedFlow(s *setup, resolved *conf.Flow) *flow {
+	f := newFlow(s, resolved)
+	for _, component := range allConnectors {
+		f.at[component] = s.flowLocation(resolved)
+	}
+	return f
 }
 
 // hasMalformedClusters reports whether the value of "clusters" yields no usable aliases. The checks of values report

@@ -60,6 +60,7 @@ var lintRules = map[Slug]LintRule{
 	slugs.PlaceholderUnresolved:      {NoEdit, NoEdit, noTraits, nil},
 	slugs.PolicyMismatch:             {NoEdit, NoEdit, OnlyOffsets, codesOfNamingMismatch},
 	slugs.QuotedValue:                {Unquote, Unquote, AboutValue | MayPreventStart | FixedFirst, nil},
+	slugs.RecordsArriveTwice:         {NoEdit, NoEdit, HarmsLater | UnseenOnClusters, []Code{codes.GroupWrittenByTwoFlows}},
 	slugs.RecordsRerouted:            {NoEdit, NoEdit, HarmsLater, []Code{codes.CheckpointTopicUnknown}},
 	slugs.RecordsTransformed:         {NoEdit, NoEdit, noTraits, nil},
 	slugs.RefreshDisabled:            {NoEdit, NoEdit, HarmsLater, nil},

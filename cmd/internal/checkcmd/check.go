@@ -122,7 +122,7 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 	if err != nil {
 		return err
 	}
-	opts.SeparateFiles = foundScripts(files, o.Files)
+	opts.SeparateFiles, opts.NestedFiles = foundScripts(files, o.Files), nestedFiles(files, o.Files)
 	if o.UpgradeTo != "" {
 		return o.reportUpgrade(files, opts)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -118,6 +119,20 @@ func foundScripts(files []loader.File, arguments []string) map[string]bool {
 		}
 	}
 	return found
+}
+
+// nestedFiles returns the names of the files that are neither an argument nor directly in a directory that is one.
+func nestedFiles(files []loader.File, arguments []string) map[string]bool {
+	isNamed := map[string]bool{}
+	for _, argument := range arguments {
+		isNamed[filepath.Clean(argument)] = true
+	}
+	nested := map[string]bool{}
+	for _, f := range files {
+		isInKubernetes := kube.IsReference(f.Name)
+		nested[f.Name] = !isInKubernetes && !isNamed[filepath.Clean(f.Name)] && !isNamed[filepath.Dir(f.Name)]
+	}
+	return nested
 }
 
 func isArgument(name string, arguments []string) bool {

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
@@ -117,7 +118,7 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 	r := &render.FindingsWithFiles{
 		Tool:                  finding.ToolInfo{Name: "mm2doctor", Version: cli.Version},
 		Command:               "check",
-		Findings:              last.Findings,
+		Findings:              lint.JoinFlows(last.Findings),
 		SuppressedCount:       len(last.Suppressed),
 		BelowMinSeverityCount: last.BelowMinSeverityCount,
 		FailOn:                failOn,
