@@ -90,7 +90,7 @@ func mayShareTopics(a, b *flow) bool {
 func mayShareGroups(a, b *flow) bool { return mayOverlap(a.groupFilter(), b.groupFilter()) }
 
 // mayOverlap reports whether some name may pass both filters. It is false if a filter is invalid, if one lists plain
-// names that the other rejects, or if their patterns start differently, as "orders.*" and "audit.*" do.
+// names that the other rejects, or if their patterns start or end differently, as "orders.*" and "audit.*" do.
 func mayOverlap(a, b nameFilter) bool {
 	if a.err != nil || b.err != nil {
 		return false
@@ -104,27 +104,15 @@ func mayOverlap(a, b nameFilter) bool {
 	if names, isPlain := includedNames(b.Filter); isPlain {
 		return mayPassBoth(names, b.Filter, a.Filter)
 	}
-	return mayStartAlike(includePrefixes(a.Filter, b.ExcludePatterns()), includePrefixes(b.Filter, a.ExcludePatterns()))
+	return mayMatchAlike(includeAffixes(a.Filter, b.ExcludePatterns()), includeAffixes(b.Filter, a.ExcludePatterns()))
 }
 
-// mayStartAlike reports whether some name can begin with a prefix from each list.
-func mayStartAlike(a, b []string) bool {
-	for _, p := range a {
-		for _, q := range b {
-			if strings.HasPrefix(p, q) || strings.HasPrefix(q, p) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// topicPrefixes returns prefixes of which each topic that the flow replicates has one.
-func (f *flow) topicPrefixes() []string {
+// topicAffixes returns affixes of which each topic that the flow replicates fits one.
+func (f *flow) topicAffixes() []affixes {
 	if filter := f.topicFilter(conf.SourceConnector); filter.isCompiled() {
-		return includePrefixes(filter.Filter, nil)
+		return includeAffixes(filter.Filter, nil)
 	}
-	return []string{""}
+	return []affixes{{}}
 }
 
 func mayPassBoth(names []string, own, other *mm2.Filter) bool {
@@ -161,50 +149,4 @@ func includedNames(filter *mm2.Filter) (names []string, isPlain bool) {
 		}
 	}
 	return names, true
-}
-
-// includePrefixes returns the literal prefix of each include pattern, such as "orders" for "orders.*". It skips fully
-// excluded patterns.
-func includePrefixes(filter *mm2.Filter, excluded []string) (prefixes []string) {
-	for _, pattern := range filter.IncludePatterns() {
-		if slices.Contains(excluded, pattern) {
-			continue
-		}
-		if strings.ContainsAny(pattern, "()") && strings.Contains(pattern, "|") {
-			return []string{""} // alternatives inside a group cannot be split at |
-		}
-		for part := range strings.SplitSeq(pattern, "|") {
-			if !isFullyExcluded(part, excluded) {
-				prefixes = append(prefixes, literalPrefix(part))
-			}
-		}
-	}
-	return prefixes
-}
-
-// literalPrefix returns the text with which every match of the pattern begins.
-func literalPrefix(pattern string) string {
-	const literalChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
-	pattern = strings.TrimPrefix(pattern, "^")
-	rest := strings.TrimLeft(pattern, literalChars)
-	for strings.HasPrefix(rest, `\.`) {
-		rest = strings.TrimLeft(rest[len(`\.`):], literalChars)
-	}
-	prefix := unescapeDots(pattern[:len(pattern)-len(rest)])
-	if prefix != "" && hasAnyPrefix(rest, "*", "?", "{") {
-		return prefix[:len(prefix)-1] // the quantifier makes the last character optional
-	}
-	return prefix
-}
-
-func unescapeDots(pattern string) string { return strings.ReplaceAll(pattern, `\.`, ".") }
-
-// isFullyExcluded reports whether an exclude pattern cancels an include pattern. It recognizes only an identical pattern,
-// and a prefix followed by ".*". For example, excluding "ord.*" cancels "orders-[0-9]+".
-func isFullyExcluded(pattern string, excluded []string) bool {
-	return slices.ContainsFunc(excluded, func(exclude string) bool {
-		stem, isOpen := strings.CutSuffix(exclude, ".*")
-		isPrefixPattern := isOpen && unescapeDots(stem) == literalPrefix(stem)
-		return exclude == pattern || isPrefixPattern && strings.HasPrefix(literalPrefix(pattern), literalPrefix(stem))
-	})
 }

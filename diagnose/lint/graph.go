@@ -96,12 +96,12 @@ func conflictingGroups(flows []*flow, conflict func(a, b *flow) bool) (groups []
 		return nil
 	}
 	flows = slices.SortedStableFunc(slices.Values(flows), comparePositions)
-	linked, prefixes := disjointSets[int]{}, make([][]string, len(flows))
+	linked, topics := disjointSets[int]{}, make([][]affixes, len(flows))
 	for i, f := range flows {
-		prefixes[i] = f.topicPrefixes()
+		topics[i] = f.topicAffixes()
 		for j, earlier := range flows[:i] {
 			// The first two tests are cheap, which matters for a hub with hundreds of flows.
-			if mayStartAlike(prefixes[i], prefixes[j]) && linked.find(i) != linked.find(j) && conflict(earlier, f) && mayShareTopics(earlier, f) {
+			if mayMatchAlike(topics[i], topics[j]) && linked.find(i) != linked.find(j) && conflict(earlier, f) && mayShareTopics(earlier, f) {
 				linked.join(i, j)
 			}
 		}

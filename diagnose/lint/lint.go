@@ -146,6 +146,7 @@ var setupRules = []func(*setup) problems{
 var fileSetRules = []func(*fileSet) problems{
 	findOppositeFlows,
 	findUnprefixedConflicts,
+	findGrowingRings,
 	findPrefixedDetours,
 	findSharedOffsetSyncs,
 	findSharedDedicatedWorkers,

@@ -115,19 +115,27 @@ func (p dedicatedWorkerCollision) describe() draft {
 // findRivalFiles takes the running flows into one cluster. The nodes of one deployment may each have a file, so files that
 // define the same flow in one worker group are no rivals.
 func findRivalFiles(flows []*flow) (found problems) {
-	firstUser := map[workerName]*flow{}
+	var all []*rivalFiles
+	byName := map[workerName]*rivalFiles{}
 	for _, f := range flows {
 		for _, name := range f.workerNames() {
-			other := firstUser[name]
-			if other == nil {
-				firstUser[name] = f
+			p := byName[name]
+			if p == nil {
+				byName[name] = &rivalFiles{[]*flow{f}, name}
+				all = append(all, byName[name])
 				continue
 			}
-			isAnotherNode := name.key == "group.id" && f.from.mayBe(other.from) && f.differingSetting(other) == ""
-			if other.setup != f.setup && !isAnotherNode && !f.isAlternativeTo(other) {
-				found = append(found, rivalFiles{flowPair{other, f}, name})
+			first := p.flows[0]
+			isAnotherNode := name.key == "group.id" && f.from.mayBe(first.from) && f.differingSetting(first) == ""
+			if first.setup != f.setup && !isAnotherNode && !f.isAlternativeTo(first) {
+				p.flows = append(p.flows, f)
 			}
 			break
+		}
+	}
+	for _, p := range all {
+		if len(p.flows) > 1 {
+			found = append(found, *p)
 		}
 	}
 	return found
@@ -149,38 +157,39 @@ func (f *flow) differingSetting(other *flow) string {
 	return ""
 }
 
-// rivalFiles is two files that each store their own flow in one Connect cluster.
+// rivalFiles are files that each store their own flow in one Connect cluster.
 type rivalFiles struct {
-	flowPair
+	flows  []*flow
 	shared workerName
 }
 
 func (p rivalFiles) describe() draft {
-	f, labels := p.second, labelsOf(p.first, p.second)
+	first, f := p.flows[0], p.flows[1]
+	hasOtherSource := func(f *flow) bool { return !f.from.mayBe(first.from) }
 	d := draft{
 		slug:           slugs.WorkerGroupCollision,
 		severity:       finding.Warning,
 		at:             f.location(),
-		otherLocations: []location{p.first.location()},
+		otherLocations: locationsOf(slices.Concat(p.flows[:1], p.flows[2:]), (*flow).location),
 		flow:           f.Name(),
-		namedFlows:     namesOf(p.first, f),
-		cause: fmt.Sprintf("The workers of %s and %s both connect to %s and have the same %s, %s",
-			labels[0], labels[1], f.Target, p.shared.key, p.shared.value),
-		consequence: "If both files are in use, only the flow of the process that leads the group runs, and a restart can change which.",
+		namedFlows:     namesOf(p.flows...),
+		cause: fmt.Sprintf("The workers of %s %s connect to %s and have the same %s, %s",
+			joinWithAnd(labelsOf(p.flows...)), bothOrAll(p.flows), f.Target, p.shared.key, p.shared.value),
+		consequence: "If the files are in use together, only the flow of the group's leader runs, and a restart can change the leader.",
 	}
-	switch key := f.differingSetting(p.first); {
-	case !f.from.mayBe(p.first.from):
-		d.cause += ", although their sources have different addresses. Each replaces the other's connectors."
-		d.fixes = f.setup.textOnlyFix("If both files are in use, give each source its own alias, and each flow its own group.id " +
+	switch key := f.differingSetting(first); {
+	case slices.ContainsFunc(p.flows, hasOtherSource):
+		d.cause += ", although their sources have different addresses. They replace each other's connectors."
+		d.fixes = f.setup.textOnlyFix("If the files are in use together, give each source its own alias, and each flow its own group.id " +
 			"and storage topics, as it has by default.")
 		d.fixes[0].note = "A flow whose source gets a new alias replicates all records again, with the default policy into new topics."
 	case key != "":
-		d.cause += fmt.Sprintf(", but the files differ in %s. Each replaces the other's connectors.", key)
-		d.fixes = f.setup.textOnlyFix("If both files are in use, merge them, and give every process the same file.")
+		d.cause += fmt.Sprintf(", but the files differ in %s. They replace each other's connectors.", key)
+		d.fixes = f.setup.textOnlyFix("If the files are in use together, merge them, and give every process the same file.")
 	default:
 		d.cause += ", but are in different groups."
-		d.consequence = "If both files are in use, the two groups overwrite each other's connectors and offsets."
-		d.fixes = f.setup.textOnlyFix("If both files are in use, give their workers the same group.id.")
+		d.consequence = "If the files are in use together, the groups overwrite each other's connectors and offsets."
+		d.fixes = f.setup.textOnlyFix("If the files are in use together, give their workers the same group.id.")
 	}
 	return d
 }

@@ -222,11 +222,10 @@ func (p aliasLoop) describe() draft {
 type twoWayFlows struct{ flowPair }
 
 func (p twoWayFlows) describe() draft {
-	prefixesNames := func(f *flow) bool { return f.Policy().PrefixesNames() }
 	keepsNames := func(f *flow) bool { return f.Policy().KeepsNames() }
 	protection := "Whether records loop depends on how the replication policy names topics"
 	switch {
-	case p.both(prefixesNames):
+	case p.both((*flow).prefixesTopicNames):
 		protection = "DefaultReplicationPolicy prevents replication loops"
 	case p.both(keepsNames):
 		protection = "Only their topic filters prevent a replication loop"
