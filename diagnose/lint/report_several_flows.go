@@ -15,6 +15,8 @@ import (
 // flowsField names the list of flows among a finding's observed values.
 const flowsField = "flows"
 
+const sameForOthers = " Do the same for the other flows."
+
 // addRepeat notes the flows of a finding that is dropped because it has the same line as d.
 func (d *draft) addRepeat(repeat draft) {
 	if repeat.severity < d.severity || repeat.flow == "" {
@@ -43,7 +45,7 @@ func (r *report) nameAllFlows(d draft, f *finding.Finding) {
 		f.Cause = causeForAll(f.Cause, all)
 	}
 	if d.needsFixForEachFlow && len(f.Fixes) > 0 {
-		f.Fixes[0].Text = sentence(f.Fixes[0].Text) + " Do the same for the other flows."
+		f.Fixes[0].Text = sentence(f.Fixes[0].Text) + sameForOthers
 	}
 }
 
@@ -132,12 +134,11 @@ func joinFindings(group []finding.Finding) finding.Finding {
 func extendToFlows(fix *finding.Fix, flows []string) {
 	words, alternative := fix.TextWithout(fix.Parts.Alternative), fix.Parts.Alternative
 	if strings.Contains(words, flows[0]) {
-		same := " Do the same for " + joinWithAnd(flows[1:]) + "."
 		if paraphrase := fix.Parts.Paraphrase; paraphrase != "" {
-			fix.Parts.Paraphrase = sentence(paraphrase) + same
+			fix.Parts.Paraphrase = sentence(paraphrase) + sameForOthers
 			words = strings.Replace(words, paraphrase, fix.Parts.Paraphrase, 1)
 		} else {
-			words = sentence(words) + same
+			words = sentence(words) + sameForOthers
 		}
 	}
 	// YAML allows the key "purpose" only once.

@@ -267,12 +267,9 @@ func (p idleRivals) describe() draft {
 		fixes:       s.textOnlyFix("Set %s, and restart MirrorMaker 2.", joinWithAnd(settings)),
 	}
 	if s.version.Lacks(mm2.FlowWithoutWorker) {
-		d.fixes = s.textOnlyFix("Start this file's processes with --clusters, and list only the targets of its own flows.")
-		return d
+		d.fixes = s.upgradeFix() // before, a disabled flow gets a worker whatever the file says
 	}
-	fix := &d.fixes[0]
-	fix.alternative = "If --clusters already keeps these workers from starting, or the files are never in use together, put the " +
+	d.fixes[0].text += " If --clusters already keeps these workers from starting, or the files are never in use together, put the " +
 		"comment `# mm2doctor:ignore MM2D-512 REASON` above this line."
-	fix.text += " " + fix.alternative
 	return d
 }
