@@ -46,7 +46,14 @@ func identifyClusters(flows []*flow) {
 	same := disjointSets[string]{}
 	for i, f := range flows {
 		f.from, f.to = f.newEnd(f.Source, "source"), f.newEnd(f.Target, "target")
-		f.from.cluster, f.to.cluster = fmt.Sprintf("%08d source", i), fmt.Sprintf("%08d target", i)
+		// A cluster gets the smallest name of its ends, which decides between routes of equal length. Running flows come first,
+		// because the order of "clusters" decides which of the others are resolved at all.
+		rank := "idle"
+		if f.runs() {
+			rank = "enabled"
+		}
+		name := fmt.Sprintf("%s %s %08d", rank, f.Name(), i)
+		f.from.cluster, f.to.cluster = name+" source", name+" target"
 	}
 	joinByEvidence(same, flows)
 	joinOppositeEnds(same, flows)

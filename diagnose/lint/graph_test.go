@@ -265,7 +265,7 @@ func TestNoOrderChangesTheFindings(t *testing.T) {
 		return slices.Compact(all)
 	}
 	seen := map[finding.Slug]bool{}
-	for seed := range uint64(60) {
+	for seed := range uint64(150) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		d := newRandomDeployment(r)
 		want := d.findings(r, false)
