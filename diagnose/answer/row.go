@@ -3,6 +3,7 @@ package answer
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -27,10 +28,12 @@ type Row struct {
 
 // Case is what the groups of one row have in common.
 type Case struct {
-	Flow    string
-	Effect  Effect
-	Finding *finding.Finding // the warning or error that explains Effect; it may be nil
-	Holdup  finding.Holdup   // what the groups wait for, if there is no finding
+	Flow string
+	// RunsOn and Standby are set in a deployment with a third cluster. Several homes are joined by commas.
+	RunsOn, Standby string
+	Effect          Effect
+	Finding         *finding.Finding // the warning or error that explains Effect; it may be nil
+	Holdup          finding.Holdup   // what the groups wait for, if there is no finding
 	// HasOwnDoubt means that Finding is a stop which covers the groups, but whose end would leave their outcome in doubt.
 	// LacksCheckpoint is set only with it.
 	HasOwnDoubt, LacksCheckpoint bool
@@ -46,9 +49,10 @@ type Case struct {
 type Effect int
 
 const (
-	ReadsAnotherTopic Effect = iota
-	Misses                   // records that the target lacks for good
-	LacksRecords             // the same, in an unknown number
+	NoStandby Effect = iota
+	ReadsAnotherTopic
+	Misses       // records that the target lacks for good
+	LacksRecords // the same, in an unknown number
 	Skips
 	MaySkip
 	NotReplicated // records that wait on the source, and do not arrive
@@ -105,6 +109,7 @@ func stateOfFinding(f *finding.Finding) State {
 // rowOfGroup returns the row of one group. cause may be nil.
 func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	row := Row{Case: Case{Flow: g.Flow, Finding: cause}, Groups: []string{g.Group}, Total: 1, DueSeconds: g.DueSeconds}
+	row.RunsOn, row.Standby = strings.Join(g.RunsOn, ", "), g.Standby
 	isStopped := slices.Contains(finding.Stops, g.Holdup) || g.Stalled
 	row.Effect, row.Harm, row.Count = effectOn(g, isStopped)
 	isAwayFromHome := cause != nil && cause.Code == codes.GroupHomeUnknown && row.Effect == MaySkip
@@ -186,6 +191,8 @@ func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.C
 	maySkip := isUnknown && !g.Skipped.IsUnknown() && !g.Skipped.IsZeroCount()
 	lacksOffset := g.LacksOffset && g.Outcome != finding.OutcomeRecordsMissing
 	switch {
+	case g.Outcome == finding.OutcomeNoStandby:
+		return NoStandby, LosesRecords, nil
 	case g.Outcome == finding.OutcomeWrongTopic:
 		return ReadsAnotherTopic, LosesRecords, nil
 	case g.Outcome == finding.OutcomeRecordsMissing && !g.Missing.IsUnknown() && !g.MayBeHarmless:

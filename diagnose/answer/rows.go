@@ -16,7 +16,9 @@ func rowsOf(r *finding.Report) []Row {
 	for i := range r.Groups {
 		g := &r.Groups[i]
 		isListed[g.Group] = true
-		t.add(rowOfGroup(g, causes.of(g)), g.NotArriving)
+		if cause := causes.of(g); cause != nil || !g.IsPastMove {
+			t.add(rowOfGroup(g, cause), g.NotArriving)
+		}
 	}
 	for i := range r.Findings {
 		if f := &r.Findings[i]; f.Severity > finding.Info && (f.Code == codes.GroupFilteredOut || f.Code == codes.GroupTopicFilteredOut) {
@@ -156,11 +158,11 @@ func indexCauses(findings []finding.Finding) causeIndex {
 // of returns the finding that explains a group's outcome, or else one that names the group, or nil. A loop is reported
 // for one of its two flows, and is the cause in both.
 func (index causeIndex) of(g *finding.GroupOutcome) *finding.Finding {
-	first := index.first
+	first, flow := index.first, cmp.Or(g.DecidingFlow, g.Flow)
 	if g.Code == "" {
-		return first[causeKey{g.Flow, "", g.Group}]
+		return first[causeKey{flow, "", g.Group}]
 	}
-	return cmp.Or(first[causeKey{g.Flow, g.Code, g.Group}], first[causeKey{g.Flow, g.Code, ""}], first[causeKey{"", g.Code, ""}])
+	return cmp.Or(first[causeKey{flow, g.Code, g.Group}], first[causeKey{flow, g.Code, ""}], first[causeKey{"", g.Code, ""}])
 }
 
 // place returns the position of a finding in the report, and a later one for nil.

@@ -76,6 +76,7 @@ var wordings = map[finding.Code]wording{
 	codes.TargetRewoundEveryPass:  {"MirrorMaker 2 can rewind {group} at every sync", "rewound at every sync"},
 	codes.ReadsAnotherTopic:       {"{group} {consumes|consume} the wrong topic on {target}", "wrong subscription"},
 	codes.GroupHomeUnknown:        {headline: "it is not known where {group} {lives|live}"},
+	codes.GroupWithoutStandby:     {headline: "{group} {has|have} no standby since {its|their} move", label: "not protected since its move"},
 	codes.ReplayPending:           {headline: "{group} skipped records that were not replayed"},
 
 	codes.NegativeLag:              {"{group} {is|are} beyond the log end offset on {target}", "beyond the log"},

@@ -81,6 +81,7 @@ func withOptions(model *flow.Model, o Options) *flow.Model {
 	model.StateFile, model.LagHistory, model.IgnoreReason = o.StateFile, o.LagHistory, o.ignoreReason
 	model.IsForMove, model.IsWholeDiagnosis = o.IsForMove, o.OnlyCodes == nil
 	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one
+	residence.MarkSharedGroups(model)
 	selection.Apply(model)
 	return model
 }

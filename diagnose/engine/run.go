@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/report"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -35,6 +36,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 func explain(s *snapshot.Snapshot, o Options) *causes.Explainer {
 	model, notes := modelWithoutLeftoverMembers(s, o)
 	if model.IsWholeDiagnosis {
+		selection.DeselectGroupsOfThirdClusters(model)
 		applyPurposes(model, o.Expect)
 	}
 	detected := detect.Run(model, o.OnlyCodes, o.Expect)

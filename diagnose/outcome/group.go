@@ -23,6 +23,7 @@ func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.Group
 			g.Code = cmp.Or(g.Code, codes.GroupHomeUnknown.String())
 		}
 	}
+	groups = acrossFlows(model, groups)
 	sortGroups(groups)
 	return groups
 }
@@ -32,9 +33,11 @@ func WorstOfEachGroup(outcomes []finding.GroupOutcome) (worst []finding.GroupOut
 	at := map[string]int{}
 	for _, g := range outcomes {
 		switch i, isSeen := at[g.Group]; {
+		case g.IsPastMove:
 		case !isSeen:
 			at[g.Group], worst = len(worst), append(worst, g)
-		case g.Moved && g.Outcome == worst[i].Outcome:
+		case g.Outcome != worst[i].Outcome:
+		case g.Standby != "" && worst[i].Moved, g.Moved && worst[i].Standby == "": // another region may still run the group
 			worst[i] = g
 		}
 	}
@@ -54,6 +57,7 @@ var ranks = map[finding.FailoverOutcome]int{
 	finding.OutcomeSkipsRecords:   6,
 	finding.OutcomeWrongTopic:     7,
 	finding.OutcomeRecordsMissing: 8,
+	finding.OutcomeNoStandby:      9,
 }
 
 // groupOutcomes combines the rows of each group. uncommitted has, by flow and group, the partitions without a commit.
@@ -119,16 +123,18 @@ func groupOutcomes(rows []finding.PartitionResult, uncommitted map[string]map[st
 	return out
 }
 
-func sortGroups(groups []finding.GroupOutcome) {
-	// A partition that is left out does no harm, but a group with that outcome lacks a topic.
-	rank := func(g finding.GroupOutcome) []int {
-		if g.Outcome == finding.OutcomeExcluded {
-			return []int{Rank(finding.OutcomeResumes), 1}
-		}
-		return []int{Rank(g.Outcome), pendingRank(g.Stalled, g.AwaitsOffset)}
+// rankOfGroup is higher for a worse outcome. A partition that is left out does no harm, but a group with that outcome lacks a topic.
+func rankOfGroup(g finding.GroupOutcome) []int {
+	if g.Outcome == finding.OutcomeExcluded {
+		return []int{Rank(finding.OutcomeResumes), 1}
 	}
+	return []int{Rank(g.Outcome), pendingRank(g.Stalled, g.AwaitsOffset)}
+}
+
+func sortGroups(groups []finding.GroupOutcome) {
 	slices.SortStableFunc(groups, func(a, b finding.GroupOutcome) int {
-		return cmp.Or(slices.Compare(rank(b), rank(a)), cmp.Compare(b.Missing.Min+b.Skipped.Min, a.Missing.Min+a.Skipped.Min),
+		return cmp.Or(slices.Compare(rankOfGroup(b), rankOfGroup(a)),
+			cmp.Compare(b.Missing.Min+b.Skipped.Min, a.Missing.Min+a.Skipped.Min),
 			cmp.Compare(a.Flow, b.Flow), cmp.Compare(a.Group, b.Group))
 	})
 }

@@ -62,8 +62,7 @@ func skippedIfDepartureWasTest(f *flow.Flow, group string) *finding.CountRange {
 // group has consumed on the target and not on the source. Otherwise it returns nil.
 func skippedIfTest(row flow.GroupPartition) *finding.CountRange {
 	sourceOffset, targetOffset := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
-	isInQuestion := residence.IsMoveInferred(row.Flow, row.Group) && !row.Flow.Ignores(slugs.GroupHomeUnknown, row.Group, "")
-	if sourceOffset < 0 || targetOffset < 0 || !isInQuestion {
+	if sourceOffset < 0 || targetOffset < 0 || !residence.IsMoveInQuestion(row.Flow, row.Group) {
 		return nil
 	}
 	skipped := offsetbounds.Of(row, sourceOffset).SkippedIfResumedAt(targetOffset)

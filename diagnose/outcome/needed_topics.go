@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -55,9 +56,11 @@ func arrivesByOtherFlow(row flow.GroupPartition) bool {
 	delivers := func(other *flow.Flow) bool {
 		original, isReplica := other.SourceTopicOf(row.Topic)
 		isFromSameSource := other.Source == f.Source && other.IsReplicatedTopic(row.Topic)
+		// Where names are kept, the producers may have moved with the group, and their records reach no former home.
+		hasLeftOrigin := original == row.Topic && residence.ElsewhereOf(other, row.Group).HasLeft()
 		isFromOrigin := other.Source != f.Source && isReplica && other.Src.Topic(original) != nil && other.IsReplicatedTopic(original)
-		return other.Target == f.Target && (isFromSameSource || isFromOrigin)
+		return other.Whole() != f.Whole() && (isFromSameSource || isFromOrigin && !hasLeftOrigin)
 	}
 	isServedElsewhere := row.SyncSummary().Absent() && row.TargetOffset().ValueOr(0) > 0
-	return isServedElsewhere || slices.ContainsFunc(f.OtherFlows(), delivers)
+	return isServedElsewhere || slices.ContainsFunc(f.Model.FlowsInto(f.Target), delivers)
 }

@@ -26,6 +26,10 @@ func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snaps
 	}
 	lag := activity.Progress(row).Waiting
 	targetOffset, state := row.TargetOffset().Get()
+	checkpoint, needsCutover := checkpointForCutover(row)
+	if needsCutover {
+		targetOffset, state = checkpoint, snapshot.Known
+	}
 	if state == snapshot.Unknown && deleted.Min > 0 {
 		return withDeletedRecords(row, Prediction{}, deleted)
 	}
@@ -42,6 +46,7 @@ func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snaps
 		Duplicates:   bounds.DuplicatesIfResumedAt(targetOffset),
 		Loss:         finding.Loss{Skipped: bounds.SkippedIfResumedAt(targetOffset), Unreplicated: lag},
 		Why:          bounds.DescribeEvidence(),
+		NeedsCutover: needsCutover,
 	}}
 	if deleted.Min > 0 {
 		return withDeletedRecords(row, out, deleted)
@@ -51,6 +56,14 @@ func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snaps
 		out.setUndetermined("exact", explainPossibleDeletion(row))
 	}
 	return out
+}
+
+// checkpointForCutover returns the checkpoint of a group whose ID has members from another region on the target. These keep
+// MirrorMaker 2 from committing it, and must be stopped for a failover anyway, in which cutover sets at least that offset.
+func checkpointForCutover(row flow.GroupPartition) (offset int64, isNeeded bool) {
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	isBlocked := row.Flow.SharingOf(row.Group) == flow.SharedAndRunning && !row.TargetOffset().Unknown()
+	return checkpoint.Downstream, isBlocked && hasCheckpoint && checkpoint.Downstream >= row.TargetOffset().ValueOr(-1)
 }
 
 func withDeletedRecords(row flow.GroupPartition, out Prediction, deleted loss.Count) Prediction {

@@ -18,7 +18,11 @@ import (
 // TargetViews says what the target has, for each flow that may have lost its source.
 func TargetViews(model *flow.Model) (views []finding.TargetView) {
 	for _, f := range model.Flows {
-		if residence.MayHaveLostSource(f) {
+		// The groups on a cluster for records alone are its own, and would only distract from the standby.
+		isBesideStandby := !residence.LeadsToStandby(f) && slices.ContainsFunc(model.FlowsFrom(f.Source), func(other *flow.Flow) bool {
+			return other.IsSelected() && residence.LeadsToStandby(other)
+		})
+		if residence.MayHaveLostSource(f) && !isBesideStandby {
 			views = append(views, targetViewOf(f))
 		}
 	}

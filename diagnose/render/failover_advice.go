@@ -12,14 +12,15 @@ func FailoverAdviceIn(fd *finding.Finding) string {
 	if fd.Code != codes.ClusterUnreachable {
 		return ""
 	}
+	var advice []string
 	for _, fix := range fd.Fixes {
 		var commands []string
 		for _, step := range fix.Steps {
 			commands = append(commands, step.Command)
 		}
 		if len(commands) > 0 { // the fix for the connection itself has no steps
-			return fix.Text + " Run: " + strings.Join(commands, " and ")
+			advice = append(advice, fix.Text+" Run: "+strings.Join(commands, " and "))
 		}
 	}
-	return ""
+	return strings.Join(advice, " ")
 }

@@ -17,6 +17,7 @@ var outcomeLabels = map[finding.FailoverOutcome]string{
 	finding.OutcomeSkipsRecords:   "skips records",
 	finding.OutcomeRecordsMissing: "records missing",
 	finding.OutcomeWrongTopic:     "wrong topic",
+	finding.OutcomeNoStandby:      "no standby",
 	finding.OutcomeExcluded:       "lacks a topic",
 }
 
@@ -59,9 +60,9 @@ func (p *printer) rowsByGroup() map[[2]string]*answer.Row {
 	return rows
 }
 
-// codeSuffix returns the code of a row's finding in parentheses, or "".
+// codeSuffix returns the code of a row's finding in parentheses, or "". A past move has no row.
 func codeSuffix(row *answer.Row) string {
-	if row.Finding == nil {
+	if row == nil || row.Finding == nil {
 		return ""
 	}
 	return " (" + row.Finding.CodeText + ")"

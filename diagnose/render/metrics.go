@@ -29,7 +29,8 @@ var outcomeLabelValues = []struct {
 }{
 	{finding.OutcomeResumes, "resumes"}, {finding.OutcomePending, "pending"}, {finding.OutcomeDuplicates, "duplicates"},
 	{finding.OutcomeNoOffset, "no_offset"}, {finding.OutcomeSkipsRecords, "skips"}, {finding.OutcomeRecordsMissing, "records_missing"},
-	{finding.OutcomeWrongTopic, "wrong_topic"}, {finding.OutcomeExcluded, "excluded"}, {finding.OutcomeUnknown, "unknown"},
+	{finding.OutcomeWrongTopic, "wrong_topic"}, {finding.OutcomeNoStandby, "no_standby"},
+	{finding.OutcomeExcluded, "excluded"}, {finding.OutcomeUnknown, "unknown"},
 }
 
 // WriteMetrics writes a report in Prometheus' text format. lastSuccess holds, by flow, when both clusters were last
@@ -57,12 +58,22 @@ func WriteMetrics(to io.Writer, r *finding.Report, lastSuccess map[string]time.T
 	for _, flow := range slices.Sorted(maps.Keys(lastSuccess)) {
 		success.Add(float64(lastSuccess[flow].Unix()), flow)
 	}
+	writeVerdictMetrics(w, r)
 	writeDoubtMetrics(w, r, readable)
 	writeOutageMetrics(w, r)
 	writeFindingMetrics(w, r)
 	writeLagMetrics(w, r, readable)
 	writeGroupMetrics(w, r, readable)
 	return w.Flush()
+}
+
+func writeVerdictMetrics(w io.Writer, r *finding.Report) {
+	verdicts := prometheus.Gauge(w, "verdict", "1 for the flow's verdict, and 0 for the other three.")
+	for _, f := range r.Flows {
+		for _, v := range []finding.Verdict{finding.VerdictHealthy, finding.VerdictDegraded, finding.VerdictUnknown, finding.VerdictBroken} {
+			verdicts.Add(prometheus.Bool(f.Verdict == v), f.Name, "purpose", f.Purpose.Kind, "verdict", string(v))
+		}
+	}
 }
 
 func writeDoubtMetrics(w io.Writer, r *finding.Report, readable []string) {

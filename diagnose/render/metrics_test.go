@@ -12,7 +12,10 @@ import (
 func TestMetrics(t *testing.T) {
 	const flow = "a->b"
 	r := &finding.Report{Collected: finding.CollectionPeriod{To: "2026-01-01T00:00:00Z"},
-		Flows: []finding.FlowInfo{{Name: flow, IsReadable: true}, {Name: "c->b"}}}
+		Flows: []finding.FlowInfo{
+			{Name: flow, IsReadable: true},
+			{Name: "c->b", Verdict: finding.VerdictUnknown, Purpose: finding.PurposeInfo{Kind: "records"}},
+		}}
 	known := func(topic string, records int64) finding.PartitionLag {
 		return finding.PartitionLag{Flow: flow, Topic: topic, IsKnown: true, Records: records, AgeMs: snapshot.KnownFact(1500 * records)}
 	}
@@ -33,7 +36,9 @@ func TestMetrics(t *testing.T) {
 	}
 	for text, want := range map[string]int{
 		`_up{flow="c->b"} 0`: 1,
-		`flow="c->b"`:        1,
+		`flow="c->b"`:        5, // up, and the four verdicts
+		`_verdict{flow="c->b",purpose="records",verdict="unknown"} 1`:    1,
+		`_verdict{flow="c->b",purpose="records",verdict="healthy"} 0`:    1,
 		`_last_success_timestamp_seconds{flow="a->b"} 1767225600` + "\n": 1,
 		`_lag_records{flow="a->b",topic="last"} 7`:                       1,
 		`_lag_seconds{flow="a->b",topic="partly"} 4.5`:                   1,

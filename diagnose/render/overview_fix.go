@@ -42,7 +42,7 @@ func (p *printer) sayAlternatives(s *statements, remedy answer.Remedy, offersWor
 				or.text = "For " + p.clean(codeOf(f)) + ": " + or.text
 			}
 			isSaid := slices.ContainsFunc(*s, func(said statement) bool { return said.text == or.text })
-			if isWorkaround := offersWorkaround && setsExactOffsets(x); !isSaid && (p.showsAllCommands || i == 0 && !isWorkaround) {
+			if isWorkaround := offersWorkaround && setsExactOffsets(x); !isSaid && (p.showsAllCommands || x.Parts.IsChoice || i == 0 && !isWorkaround) {
 				s.add(or)
 			}
 		}

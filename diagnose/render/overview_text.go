@@ -90,7 +90,11 @@ func (p *printer) printRowTable(t rowTable) {
 // printOnlyRow needs no titles, and so leaves room for the group's chain.
 func (p *printer) printOnlyRow(title string, v rowView) {
 	const namesWidth = 30
-	text := v.namesWithin(p.Screen, namesWidth) + cmp.Or(withPrefix(" ", v.ownText), ", "+title+": "+v.Outcome) + withPrefix("; ", v.Why)
+	outcome := ", " + title + ": " + v.Outcome
+	if v.place != "" {
+		outcome = ", " + v.Outcome
+	}
+	text := v.namesWithin(p.Screen, namesWidth) + cmp.Or(withPrefix(" ", v.ownText), outcome) + withPrefix("; ", v.Why)
 	p.HangingIndent("  "+p.mark(v.State)+" ", 3+p.Screen.SymbolWidth(), text)
 }
 

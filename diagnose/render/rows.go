@@ -23,6 +23,7 @@ type rowView struct {
 	State        answer.State
 	Outcome, Why string
 
+	place        string   // where the groups run and would fail over to; Outcome begins with it
 	groups       []string // the first of them
 	total        int
 	losesRecords bool
@@ -42,7 +43,7 @@ func (p *printer) rowTables() (tables []rowTable) {
 			if lead := p.answer.Lead; lead != nil && lead.Flow != "" { // the headline names that one
 				namesFlow = rows[i].Flow != lead.Flow
 			}
-			table.Rows = append(table.Rows, p.rowView(&rows[i], namesFlow))
+			table.Rows = append(table.Rows, p.rowView(&rows[i], namesFlow && rows[i].RunsOn == ""))
 		}
 		if p.answer.Lead != nil || p.answer.Stop != nil {
 			table.Rows = mergeFineRows(table.Rows)
@@ -66,11 +67,13 @@ func (p *printer) showsRows() bool {
 
 func (p *printer) rowView(row *answer.Row, namesFlow bool) rowView {
 	v := rowView{State: row.State, Outcome: p.describeEffect(row), total: row.Total, losesRecords: row.Harm == answer.LosesRecords}
+	v.place = p.describePlace(row)
+	v.Outcome = v.place + v.Outcome
 	v.hasMoved = row.Harm == answer.IsElsewhere
 	for _, id := range row.Groups[:min(len(row.Groups), maxNamesInRow)] {
 		v.groups = append(v.groups, p.clean(id))
 	}
-	if groups := p.report.Groups; len(groups) == 1 {
+	if groups := p.report.Groups; len(groups) == 1 && v.place == "" {
 		hasCostOfReset := row.Effect == answer.NoOffset && groups[0].Outcome == finding.OutcomeNoOffset
 		if hasCostOfReset || row.Effect == answer.Undecided && row.HasOwnDoubt {
 			v.ownText = p.prose(groups[0].Text)
@@ -83,7 +86,19 @@ func (p *printer) rowView(row *answer.Row, namesFlow bool) rowView {
 	return v
 }
 
+// describePlace is empty with two clusters, where the headline names both.
+func (p *printer) describePlace(row *answer.Row) string {
+	switch {
+	case row.RunsOn == "":
+		return ""
+	case row.Standby == "":
+		return "on " + p.clean(row.RunsOn) + ": "
+	}
+	return "from " + p.clean(row.RunsOn) + " to " + p.clean(row.Standby) + ": "
+}
+
 var effectTexts = map[answer.Effect]string{
+	answer.NoStandby:         "no standby",
 	answer.ReadsAnotherTopic: "reads another topic",
 	answer.LacksRecords:      "lacks records",
 	answer.NoOffset:          "no usable offset",
@@ -215,12 +230,12 @@ func (v rowView) wouldResume() bool { return v.State == answer.OK && !v.hasMoved
 func mergeFineRows(rows []rowView) (merged []rowView) {
 	for _, v := range rows {
 		last := len(merged) - 1
-		if last < 0 || !v.wouldResume() || !merged[last].wouldResume() {
+		if last < 0 || !v.wouldResume() || !merged[last].wouldResume() || v.place != merged[last].place {
 			merged = append(merged, v)
 			continue
 		}
-		merged[last] = rowView{State: answer.OK, Outcome: "would resume", groups: slices.Concat(merged[last].groups, v.groups),
-			total: merged[last].total + v.total}
+		merged[last] = rowView{State: answer.OK, Outcome: v.place + "would resume", place: v.place,
+			groups: slices.Concat(merged[last].groups, v.groups), total: merged[last].total + v.total}
 	}
 	return merged
 }

@@ -301,6 +301,14 @@ var offsetCodes = []CodeInfo{
 		Title:    "Groups have skipped records that were not replayed",
 	},
 	{
+		Code:     codes.GroupWithoutStandby,
+		Slug:     slugs.GroupWithoutStandby,
+		Slugs:    []Slug{slugs.ProgressNotSynced},
+		Severity: Error,
+		Stage:    StageCommit,
+		Title:    "A group is unprotected since its move",
+	},
+	{
 		Code:     codes.NegativeLag,
 		Slug:     slugs.NegativeLag,
 		Severity: Error,

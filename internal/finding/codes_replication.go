@@ -133,7 +133,7 @@ var replicationCodes = []CodeInfo{
 	{
 		Code:     codes.SourceConnectorNotWorking,
 		Slug:     slugs.SourceConnectorNotWorking,
-		Slugs:    []Slug{slugs.MM2NotRunning, slugs.RecordsLeftOnSource},
+		Slugs:    []Slug{slugs.MM2NotRunning, slugs.LostClusterListed, slugs.RecordsLeftOnSource},
 		Severity: Error,
 		Stage:    StageReplication,
 		Title:    "MirrorSourceConnector is not working, or MirrorMaker 2 is down",

@@ -9,6 +9,8 @@ type FixTextParts struct {
 	Alternative string // what to do instead if the finding is intended
 	// Confirmation announces the first steps, which rule out other causes. It need not be said beside them.
 	Confirmation string
+	// IsChoice marks one of several equal alternatives, all of which a screen must show.
+	IsChoice bool
 }
 
 // AddCaution puts a warning at the start of the text, where no format cuts it off.

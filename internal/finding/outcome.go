@@ -20,6 +20,7 @@ const (
 	OutcomeSkipsRecords   FailoverOutcome = "skips"           // replicated records would be skipped
 	OutcomeRecordsMissing FailoverOutcome = "records-missing" // unconsumed records are not on the target and will not be replicated
 	OutcomeWrongTopic     FailoverOutcome = "other-topic"     // the application consumes a target topic other than the replicated one
+	OutcomeNoStandby      FailoverOutcome = "no-standby"      // it has moved to a cluster from which no flow leads to a standby
 	OutcomeExcluded       FailoverOutcome = "left-out"        // wholly or partly excluded by a filter, or has no offsets to translate
 	OutcomeUnknown        FailoverOutcome = "unknown"
 )
@@ -141,7 +142,8 @@ type ResumePoint struct {
 	// SkippedIfTest is set if only the clusters suggest that move. It counts what a failover skips if the consumers on the
 	// target were a test.
 	SkippedIfTest *CountRange `json:"skippedIfTest,omitempty"`
-	// NeedsCutover means that TargetOffset is only in a state file. The group resumes there if cutover makes the failover.
+	// NeedsCutover means that TargetOffset is only in a state file or a blocked checkpoint. The group resumes there if
+	// cutover makes the failover.
 	NeedsCutover bool `json:"needsCutover,omitempty"`
 	// ConsumedTopic is set for OutcomeWrongTopic: it is the topic that the group consumes on the target instead of the replicated topic.
 	ConsumedTopic string `json:"instead,omitempty"`
@@ -160,6 +162,14 @@ type GroupOutcome struct {
 	Loss
 	Text    string `json:"text"` // one-sentence summary
 	Stalled bool   `json:"-"`    // a partition is waiting for MirrorMaker 2, which shows no progress
+	// RunsOn and Standby are set only in a deployment with a third cluster. The outcome and the counts then cover all flows
+	// from the first to the second, of which Flow is the last. Standby is empty if the group has none.
+	RunsOn  []string `json:"runsOn,omitempty"`
+	Standby string   `json:"standby,omitempty"`
+	// DecidingFlow is the flow in which Outcome and Code arise, if that is not Flow.
+	DecidingFlow string `json:"decidingFlow,omitempty"`
+	// IsPastMove means that the group has moved along Flow, and that another outcome is about its new home.
+	IsPastMove bool `json:"-"`
 	// AssumesRepeats is set if ResumePoint.AssumesRepeats is set for any partition of the group.
 	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Moved means that the group has left the source and continued on the target.

@@ -63,6 +63,8 @@ type FlowInfo struct {
 	MM2    MM2VersionInfo     `json:"mm2"`
 	Mode   mm2.DeploymentMode `json:"mode"`
 	File   string             `json:"file,omitempty"`
+	// Verdict is that of the groups and findings of this flow, and of the findings about its clusters.
+	Verdict Verdict `json:"verdict,omitempty"`
 	// LastActivity is the latest record written by MirrorMaker 2, or nil if none was read.
 	LastActivity *MM2Activity `json:"lastSign,omitempty"`
 	// Running says whether MirrorMaker 2 is running: "yes", "no", "unknown" or "untold". "unknown" means that it has written nothing

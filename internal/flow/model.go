@@ -84,8 +84,9 @@ type Flow struct {
 	SelectedByFlag     struct{ Groups, Topics bool }
 	byPartition        map[kafka.TopicPartition][]GroupPartition
 	byGroup            map[string][]GroupPartition
-	wantedTopics       map[string]bool // see JudgeByRecords
-	isForRecords       bool            // see JudgeByRecords
+	wantedTopics       map[string]bool    // see JudgeByRecords
+	isForRecords       bool               // see JudgeByRecords
+	sharing            map[string]Sharing // see MarkShared
 	cache              []cacheEntry
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/internal/topology"
 )
 
 // ParseFlowFlag parses a --flow value, a:b or a->b, and returns a->b. A shell turns an unquoted a->b into "a-", which gets its own error
@@ -80,6 +81,16 @@ func (l *LoadedFiles) SelectedFlows() ([]*conf.Flow, *snapshot.UnresolvedFlow, e
 				Cause: fmt.Sprintf("%s of %s has neither a sourceConnector nor a checkpointConnector, so flow %s does not run", at, l.MainFileName, name),
 				Fix:   "Add sourceConnector and checkpointConnector to " + at + ".",
 			}, nil
+		case !f.Enabled && len(hopsBetween(l.Deployment, f)) > 0:
+			hops := hopsBetween(l.Deployment, f)
+			return nil, &snapshot.UnresolvedFlow{
+				Code:  int(codes.FlowNotFound),
+				Slug:  slugs.FlowNotEnabled,
+				Mode:  mm2.ModeKafka,
+				Flow:  name,
+				Cause: fmt.Sprintf("%s is not enabled in %s; %s reaches %s through other clusters", name, l.MainFileName, f.Source, f.Target),
+				Fix:   "Select each flow on the way: --flow " + strings.Join(hops, " --flow "),
+			}, nil
 		case !f.Enabled:
 			hint := ""
 			if slices.ContainsFunc(l.Deployment.Flows, func(o *conf.Flow) bool { return o.Enabled && o.Source == f.Target && o.Target == f.Source }) {
@@ -99,6 +110,22 @@ func (l *LoadedFiles) SelectedFlows() ([]*conf.Flow, *snapshot.UnresolvedFlow, e
 		out = append(out, f)
 	}
 	return out, nil, nil
+}
+
+// hopsBetween returns the shortest path of enabled flows from the source of f to its target, as values of --flow, or nil.
+func hopsBetween(d *conf.Deployment, f *conf.Flow) (hops []string) {
+	graph := topology.New(d.EnabledFlows(), func(f *conf.Flow) topology.Ends { return topology.Ends{Source: f.Source, Target: f.Target} })
+	anyTopic := func(*conf.Flow, string) (string, bool) { return "", true }
+	for _, route := range graph.Downstream(topology.Place{Cluster: f.Source}, anyTopic) {
+		if route.To.Cluster != f.Target {
+			continue
+		}
+		for _, hop := range route.Hops {
+			hops = append(hops, mm2.FlowID{Source: hop.Flow.Source, Target: hop.Flow.Target}.FlagValue())
+		}
+		break
+	}
+	return hops
 }
 
 func exampleFlowName(s *conf.Deployment) string {

@@ -145,6 +145,7 @@ func (s *Session) readClusters(ctx context.Context) (*snapshot.Snapshot, error) 
 	evidence := awaitEvidence()
 	evidence.AddPods(snap.Flows)
 	mergePasted(snap, slices.Concat(s.pasted, evidence.Files))
+	s.addListedClusters(reading, snap)
 	s.maskPasswords(snap)
 	snap.LintFindings, snap.Inputs = s.lintFindings, s.runInputs
 	return snap, ctx.Err()

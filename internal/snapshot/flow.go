@@ -104,6 +104,8 @@ type Flow struct {
 	Moves *RecordedMoves `json:"moves,omitempty"`
 	// Drills come from the same history. A drill moves nobody, so Moves may be nil beside them.
 	Drills RecordedDrills `json:"drills,omitempty"`
+	// MovedElsewhere lists the groups that the same history has taken from Source to a third cluster. It is sorted.
+	MovedElsewhere []MovedGroup `json:"movedElsewhere,omitempty"`
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for
 	// each lagging partition in which ListOffsets found one. It is sorted by topic and partition.
 	FirstUnreplicated []RecordTime `json:"firstUnreplicated,omitempty"`

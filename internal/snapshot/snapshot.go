@@ -14,9 +14,9 @@ import (
 // setting has not taken effect (3), that records were found to be missing (4), the stored offsets from a partial read (5),
 // drills, disputed moves and offline brokers (6), the records that a failover has left behind (7), the stored tasks of
 // a disabled flow (8), the traces of a change of direction and of a source topic that has since lost its first records (9),
-// or the records that were counted at a gap, those that the target has deleted too early, and the commits that MirrorMaker 2
-// has replaced (10).
-const SchemaVersion = 10
+// the records that were counted at a gap, and those that the target has deleted too early (10), or the commits that
+// MirrorMaker 2 has replaced, the groups that have moved to a third cluster, and a lost cluster that no flow uses (11).
+const SchemaVersion = 11
 
 // Snapshot is the state of all clusters and flows at one time. So that no value is newer than the data it was derived from, the read
 // order is: target group offsets, checkpoints, offset syncs, source group offsets, target end offsets, source end offsets.
@@ -41,6 +41,8 @@ type Snapshot struct {
 	// UnselectedFlows are the flows that share a cluster with Flows, and that --flow leaves out. Nothing is reported on
 	// them, but their settings, tasks and checkpoints show a loop, or a second writer of a group's offsets.
 	UnselectedFlows []Flow `json:"unselected,omitempty"`
+	// ListedClusters is empty unless the input is an mm2.properties with more than two clusters. It is in the file's order.
+	ListedClusters []ListedCluster `json:"listed,omitempty"`
 	// CollectedSettings holds the comma-separated keys that the collector looked for, by scope. It is nil in a snapshot of
 	// an earlier release. Package collected writes and reads it.
 	CollectedSettings map[string]string `json:"collectedSettings,omitempty"`

@@ -11,7 +11,8 @@ import (
 )
 
 // AddMoves sets Moves and Drills on each flow of a snapshot between whose clusters a wave (a named set of groups) has
-// moved. It reports whether there was any such flow. assumedDrills is as for New.
+// moved, and MovedElsewhere on each flow whose source a wave has left for a third cluster. It reports whether there was any such flow.
+// assumedDrills is as for New.
 func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave, assumedDrills ...MoveID) (isUsed bool) {
 	return s.addMoves(snap, waves, memory{lateCommits{}, leftBehindCache{}}, assumedDrills)
 }
@@ -28,7 +29,10 @@ func (s Store) addMoves(snap *snapshot.Snapshot, waves []*Wave, kept memory, ass
 	}
 	// Copies of a snapshot share these slices.
 	snap.Flows, snap.UnselectedFlows = slices.Clone(snap.Flows), slices.Clone(snap.UnselectedFlows)
+	journeys := s.journeysOf(waves, assumedDrills)
 	for _, f := range flow.NewModel(snap).AllFlows {
+		f.MovedElsewhere = journeys.movedElsewhere(f)
+		isUsed = isUsed || len(f.MovedElsewhere) > 0
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
 		h := New(s, waves, id, assumedDrills...)
 		if len(h.Waves) == 0 || !h.isAboutClustersOf(f) {

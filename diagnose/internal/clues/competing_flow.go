@@ -11,8 +11,8 @@ import (
 // CompetingFlow returns another flow into the same target that has a checkpoint for the same group and target
 // partition, and that checkpoint. Both are nil if there is none.
 func CompetingFlow(row flow.GroupPartition) (*flow.Flow, *snapshot.Checkpoint) {
-	for _, other := range row.Flow.OtherFlows() {
-		if other.Target != row.Flow.Target || other.Source == row.Flow.Source {
+	for _, other := range row.Flow.Model.FlowsInto(row.Flow.Target) {
+		if other.Source == row.Flow.Source {
 			continue
 		}
 		if c := other.CheckpointFor(row.Group, row.TargetTopicName, row.Part); c != nil {

@@ -17,7 +17,7 @@ func IsAgainstPurpose(code finding.Code, f *flow.Flow) bool {
 	case code == codes.SourceConnectorNotWorking, code == codes.FailbackReinjects:
 		return false
 	case residence.IsRetired(f):
-		return code != codes.EvidenceDenied && code != codes.GroupHomeUnknown
+		return code != codes.EvidenceDenied && code != codes.GroupHomeUnknown && code != codes.GroupWithoutStandby
 	case residence.JudgesOffsets(f):
 		// The finding about the stopped flow names the groups that have yet to move.
 		return residence.DepartureOf(f).HasEndedOffsetSync && slices.Contains(codesOfAwaitedOffsets, code)

@@ -107,6 +107,7 @@ func conclude(d *causes.Diagnosis, r *finding.Report, question *finding.OpenQues
 	if questionOfStop != nil {
 		addQuestionOfStop(r, questionOfStop)
 	}
+	addFlowVerdicts(d.Model, r)
 	markIdleFlows(r)
 	askAboutSilentWorker(d.Model, r)
 }

@@ -15,8 +15,7 @@ func summarizeVerdict(model *flow.Model, r *finding.Report) {
 		groups[r.Partitions[i].Group] = true
 	}
 	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, len(groups), len(r.Partitions), len(r.NotChecked)
-	isInDoubt := r.SuspectedStop != nil || r.PastedInputs.IsOffline() && r.PastedInputs.HasMissingData() ||
-		slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == "unknown" })
+	isInDoubt := r.SuspectedStop != nil || r.PastedInputs.IsOffline() && r.PastedInputs.HasMissingData() || hasUnknownFact(r)
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		switch f.Severity {
@@ -27,7 +26,6 @@ func summarizeVerdict(model *flow.Model, r *finding.Report) {
 		default:
 			s.Infos++
 		}
-		isInDoubt = isInDoubt || f.IsInconclusive()
 		isEarlier := s.FirstBrokenStage == finding.StageNone || f.Stage < s.FirstBrokenStage
 		if f.Severity == finding.Error && !f.IsInconclusive() && f.Stage != finding.StageNone && isEarlier {
 			s.FirstBrokenStage = f.Stage
@@ -41,6 +39,11 @@ func summarizeVerdict(model *flow.Model, r *finding.Report) {
 	isConfirmed := isProven && !isInDoubt
 	s.Verdict, s.IsOnlyPending, s.HasGroupAtRisk = a.Verdict(isConfirmed), a.IsOnlyPending(isConfirmed), a.HasGroupAtRisk()
 	moveForward(r.Findings, a.Lead)
+}
+
+func hasUnknownFact(r *finding.Report) bool {
+	return slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == "unknown" }) ||
+		slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.IsInconclusive() })
 }
 
 // moveForward makes a finding the first of its severity, for those who read only the first. lead may be nil.

@@ -92,6 +92,7 @@ const (
 	MoveDisputed            Code = 319
 	DrillUnderWay           Code = 320
 	ReplayPending           Code = 321
+	GroupWithoutStandby     Code = 322
 )
 
 // The accuracy of committed offsets.

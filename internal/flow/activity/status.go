@@ -102,3 +102,10 @@ func (s *Status) RunsCheckpoints() (runs tristate.Value, evidence string) {
 func (s *Status) MayBeRestarting() bool {
 	return s.Process == LivenessSuspect || s.Process == LivenessLeft
 }
+
+// MayHaveFailedToStart reports whether MirrorMaker 2 is silent, or has yet to leave any trace of the flow.
+func MayHaveFailedToStart(f *flow.Flow) bool {
+	_, hasWritten := LastActivity(f)
+	status := StatusOf(f)
+	return status.IsProcessMissing() || status.Process != LivenessRunning && !hasWritten
+}

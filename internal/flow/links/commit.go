@@ -19,6 +19,8 @@ func Commit(row flow.GroupPartition) Link {
 	switch {
 	case !row.PassesCheckpointFilters().ValueOr(true), f.IsGroupOffsetSyncOn() == tristate.No, row.ActiveOnTarget():
 		return Link{State: Off}
+	case f.SharingOf(row.Group) == flow.SharedAndRunning:
+		return Link{State: Off}
 	case row.Checkpoint().Unknown(), row.TargetOffset().Unknown():
 		return unknown(cmp.Or(row.Checkpoint().Reason(), row.TargetOffset().Reason()))
 	case !isBehind:

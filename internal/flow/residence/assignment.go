@@ -51,6 +51,9 @@ func assignmentOf(f *flow.Flow, group string) Assignment {
 // declaredHome returns the home by the operator's word: that of the settings file, or else the one that a drill implies.
 func declaredHome(f *flow.Flow, group string) Home {
 	clusters := f.Model.Snap.Scope.Homes.Of(group)
+	if f.SharingOf(group) != flow.NotShared { // the target is the home of another region's consumers
+		return HomeOn(slices.Contains(clusters, f.Source), false)
+	}
 	if drill := f.Drills.Of(group); drill != nil && len(clusters) == 0 {
 		return HomeOn(drill.Standby == f.Target, drill.Standby == f.Source)
 	}

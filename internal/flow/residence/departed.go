@@ -3,6 +3,7 @@ package residence
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -75,6 +76,11 @@ func hasReplicatedFor(f *flow.Flow, group string) bool {
 func IsMoveInferred(f *flow.Flow, group string) bool {
 	hasNeverLeft := !f.Src.GroupHasConsumed(group) && isSyncedBack(f, group)
 	return assignmentOf(f, group).Home != OnTarget && !f.IsExcludedByUser(group) && !hasNeverLeft
+}
+
+// IsMoveInQuestion is IsMoveInferred, unless the operator ignores the question about that.
+func IsMoveInQuestion(f *flow.Flow, group string) bool {
+	return IsMoveInferred(f, group) && !f.Ignores(slugs.GroupHomeUnknown, group, "")
 }
 
 // isSyncedBack reports whether the opposite flow explains each of the group's offsets on the source.

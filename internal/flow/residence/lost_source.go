@@ -49,3 +49,19 @@ func MayHaveLostOnlyStandby(f *flow.Flow, group string, savedTopics []string, is
 	isTopicOfSource := func(topic string) bool { return !f.IsReplicatedFromTarget(topic) }
 	return f.Dst.GroupHasConsumed(group) || !slices.ContainsFunc(savedTopics, isTopicOfSource)
 }
+
+// AllKnownGroupsLiveElsewhere reports whether groups of the source are known, and each lives on a third cluster. Nobody then has
+// to fail over if the source is lost.
+func AllKnownGroupsLiveElsewhere(f *flow.Flow) bool {
+	ids, isComplete := groupsSeenOnSource(f)
+	mayLiveOnSource := func(id string) bool { return !livesOnThirdCluster(f, id) }
+	return isComplete && len(ids) > 0 && !slices.ContainsFunc(ids, mayLiveOnSource)
+}
+
+// livesOnThirdCluster needs no fact of the flow's source: the group is placed elsewhere, or runs at the start of a flow into it.
+func livesOnThirdCluster(f *flow.Flow, group string) bool {
+	runsUpstream := func(in *flow.Flow) bool {
+		return !f.Model.IsSameCluster(in.Source, f.Target) && in.Src.GroupHasMembers(group) && !in.IsRecordedOnTarget(group)
+	}
+	return assignedElsewhere(f, group) != "" || slices.ContainsFunc(f.Model.FlowsInto(f.Source), runsUpstream)
+}

@@ -36,7 +36,8 @@ func findRetirement(f *flow.Flow, move *UnrecordedMove) *Retirement {
 	}
 	moved, haveAllLeft := groupsThatLeft(f)
 	hasHandedOver := slices.ContainsFunc(f.Src.Topics.OrZero(), func(t snapshot.Topic) bool { return isLeftToReturnFlow(f, t.Name) })
-	hasLostItsPurpose := len(moved) > 0 || IsReturnFlow(f) || hasHandedOver && len(replicatedPartitions(f)) == 0
+	hasLostGroups := len(moved) > 0 || slices.ContainsFunc(f.Src.Groups().OrZero(), func(g snapshot.Group) bool { return isAssignedElsewhere(f, g.ID) })
+	hasLostItsPurpose := hasLostGroups || IsReturnFlow(f) || hasHandedOver && len(replicatedPartitions(f)) == 0
 	if !haveAllLeft || !hasLostItsPurpose {
 		return nil
 	}
@@ -140,7 +141,8 @@ func hasFailedTask(f *flow.Flow) bool {
 	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool { return t.State == snapshot.Failed })
 }
 
-// groupsThatLeft returns the groups that have moved to the target, and whether those are all that the flow covers.
+// groupsThatLeft returns the groups that have moved to the target, and whether all others that the flow covers have moved to a
+// third cluster.
 func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
 	ids, isComplete := groupsSeenOnSource(f)
 	if !isComplete {
@@ -152,6 +154,7 @@ func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
 		// A group that has come back may still be in groups.exclude, and needs the flow all the same.
 		isBack := home == OnBoth || home == OnSource && flow.LookupGroup(f.Dst, id).Known()
 		switch {
+		case isAssignedElsewhere(f, id):
 		case home == OnTarget:
 			moved = append(moved, id)
 		case home == HomeUnknown && readsOnlyHandedOverTopics(f, id): // wherever it is, resuming the flow gives it nothing

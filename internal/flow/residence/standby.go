@@ -85,9 +85,9 @@ func GroupsWithoutStandby(f *flow.Flow) (ids []string) {
 	for _, synced := range f.Syncs.OrZero().Partitions {
 		topic := synced.Topic
 		if _, isDecided := isCutOff[topic]; !isDecided {
-			reachesStandby := func(other *flow.Flow) bool { return other.Source == f.Source && other.IsReplicatedTopic(topic) }
+			reachesStandby := func(other *flow.Flow) bool { return other != f && other.IsReplicatedTopic(topic) }
 			isCutOff[topic] = f.SourceTopicFilterDecision(topic).IsExcluded() && !f.IsKafkaOrMM2InternalTopic(topic) &&
-				!slices.ContainsFunc(f.OtherFlows(), reachesStandby)
+				!slices.ContainsFunc(f.Model.FlowsFrom(f.Source), reachesStandby)
 		}
 	}
 	for _, g := range f.Src.Groups().OrZero() {

@@ -78,7 +78,7 @@ func TestReadRejectsInvalidSnapshots(t *testing.T) {
 		{"followed by another", whole + whole, "unexpected data after"},
 		{"followed by text", whole + "x", "unexpected data after"},
 		{"future", `{"schemaVersion": 99, "tool": "mm2doctor 7"}`,
-			"schemaVersion 99; this mm2doctor reads up to 10; use the version that wrote it (mm2doctor 7)"},
+			"schemaVersion 99; this mm2doctor reads up to 11; use the version that wrote it (mm2doctor 7)"},
 		{"zero", `{"tool": "x"}`, "schemaVersion 0"},
 		{"wrong type", `{"schemaVersion": 1, "clusters": 3}`, "capture it again"},
 		{"a list", `[1]`, "capture it again"},
@@ -308,5 +308,19 @@ func TestFormatWithCheckpointsOfOppositeFlow(t *testing.T) {
 	}
 	if f := s.Flows[0]; s.SchemaVersion != 9 || f.OppositeCheckpoints.OrZero()[0].Downstream != 1344 || !f.Workers[1].AreTasksOrphaned {
 		t.Errorf("format %d: %+v, %+v", s.SchemaVersion, f.OppositeCheckpoints, f.Workers)
+	}
+}
+
+func TestFormatWithGroupsOnAThirdCluster(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/11/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if moved := s.Flows[0].MovedElsewhere; s.SchemaVersion != 11 || len(moved) != 1 || moved[0].Group != "app-00" || moved[0].Cluster != "c" {
+		t.Errorf("format %d: %+v", s.SchemaVersion, moved)
 	}
 }

@@ -20,6 +20,8 @@ var Checks = []check.Check{
 	moveDisputed, drillUnderWay,
 	// What a failback has left to do.
 	replayPending,
+	// What a move has cost in a deployment with a third cluster.
+	standbyLost, progressNotSynced,
 }
 
 const (

@@ -1,7 +1,6 @@
 package connectivity
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -9,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -85,23 +83,6 @@ func (p failedConnection) otherConnectorsText(model *flow.Model) string {
 	return " (do so in each of the connectors " + flow.JoinTruncated(names, 4) + ")"
 }
 
-// lostSourceFixes offers the failover from a cluster or, if that has taken place, the next step.
-func lostSourceFixes(model *flow.Model, lost *flow.Cluster) []repair.Fix {
-	fixes := failoverFix(failoversFrom(model, lost))
-	for _, f := range flowsFrom(model, lost) {
-		switch sign := signOfFailover(f); {
-		case sign == "":
-		case f.Moves == nil: // without a history, cutover status knows no step
-			text := fmt.Sprintf("%s If that was the failover, it is complete. Keep MirrorMaker 2 stopped for %s, also when %s returns.",
-				sign, f.Name(), f.Source)
-			fixes = append(fixes, repair.KafkaFix(text, 0)...)
-		default:
-			fixes = append(fixes, repair.KafkaFix(sign+" Check which failover steps remain.", 0, repair.CutoverStatusStep(f))...)
-		}
-	}
-	return fixes
-}
-
 // protocolFix sets the security.protocol that the listener needs in MirrorMaker 2's configuration. It is nil if that is
 // not the fault.
 func (p failedConnection) protocolFix(model *flow.Model) []repair.Fix {
@@ -138,93 +119,4 @@ func (p failedConnection) protocolFix(model *flow.Model) []repair.Fix {
 		planned = append(planned, repair.ManualStep(step))
 	}
 	return repair.KafkaFix(failure.Advice, 0, planned...)
-}
-
-func failoverFix(failovers []repair.Failover) []repair.Fix {
-	if len(failovers) == 0 {
-		return nil
-	}
-	var steps []repair.Step
-	for _, failover := range failovers {
-		steps = append(steps, repair.ManualStep{
-			Text:    "move the groups; the command shows the plan and asks before it writes",
-			Command: failover.Command(),
-		})
-	}
-	return repair.KafkaFix(failovers[0].Condition(), 0, steps...)
-}
-
-// signOfFailover returns a sentence about what shows that groups have left the flow's source, or "" if nothing does.
-func signOfFailover(f *flow.Flow) string {
-	switch {
-	case residence.HasRecordedFailover(f):
-		return "The history has a failover from " + f.Source + " to " + f.Target + "."
-	case residence.AllKnownGroupsRunOnTarget(f):
-		return "Every known group of " + f.Source + " has members on " + f.Target + "."
-	}
-	return ""
-}
-
-// flowsFrom returns the flows that lead from the lost cluster to a working one.
-func flowsFrom(model *flow.Model, lost *flow.Cluster) (flows []*flow.Flow) {
-	for _, f := range model.Flows {
-		if f.Source == lost.Alias && f.Dst.ConnectionFailure == nil && model.OutageOf(f.Dst) == nil {
-			flows = append(flows, f)
-		}
-	}
-	return flows
-}
-
-// failoversFrom returns a failover for each flow whose source is the lost cluster, unless it has already taken place.
-func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Failover) {
-	if len(model.Flows) == 0 && len(model.Snap.Clusters) == 2 {
-		return failoverWithoutFlow(model, lost)
-	}
-	for _, f := range flowsFrom(model, lost) {
-		if signOfFailover(f) == "" {
-			failovers = append(failovers, repair.Failover{
-				Source:        f.Source,
-				InputArgs:     repair.MM2DoctorInputArgs(f),
-				FlowFlag:      f.Source + ":" + f.Target,
-				StateFile:     model.StateFile,
-				StateSummary:  describeSavedGroups(f),
-				IsPartlyUp:    lost.ConnectionFailure == nil,
-				UsesTranslate: isUnprepared(f),
-				Groups:        model.Snap.Scope.Groups,
-				Topics:        model.Snap.Scope.Topics,
-				NeedsRelease:  model.StateFile == "" && f.NeedsReleaseForCheckpoints(),
-			})
-		}
-	}
-	return failovers
-}
-
-// isUnprepared reports whether only the checkpoints are left of a one-way flow. cutover is needed where a state file or
-// a history says more, and where groups may live on either cluster.
-func isUnprepared(f *flow.Flow) bool {
-	return f.Src.ConnectionFailure != nil && f.Model.StateFile == "" && f.Moves == nil && !residence.IsTwoWay(f)
-}
-
-// failoverWithoutFlow returns the failover for a user who specified only the bootstrap servers of two clusters. No flow
-// is known then, unless the target's topics show one.
-func failoverWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Failover {
-	sourceAlias, flowFlag := "source", repair.UnknownFlowFlag
-	if len(model.Snap.Scope.Flows) == 1 {
-		id := mm2.ParseFlowID(model.Snap.Scope.Flows[0])
-		sourceAlias, flowFlag = id.Source, id.FlagValue()
-	}
-	other := model.Clusters[model.Snap.Clusters[0].Alias]
-	if other == lost {
-		other = model.Clusters[model.Snap.Clusters[1].Alias]
-	}
-	if other.ConnectionFailure != nil || lost.Alias != sourceAlias {
-		return nil
-	}
-	return []repair.Failover{{
-		Source:        sourceAlias,
-		InputArgs:     repair.SurvivingClusterArgs(model, other),
-		FlowFlag:      flowFlag,
-		StateFile:     model.StateFile,
-		UsesTranslate: model.StateFile == "",
-	}}
 }

@@ -59,6 +59,9 @@ func (p missingSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 
 // findStoppedProcess reports a MirrorMaker 2 that is not running at all. Its tasks keep their last state in the status topic.
 func findStoppedProcess(f *flow.Flow) check.Problem {
+	if lost := findLostClusters(f); lost != nil && !residence.DepartureOf(f).ExplainsStop() {
+		return lost
+	}
 	switch liveness, why := activity.StatusOf(f).Process, activity.StatusOf(f).Evidence; {
 	case liveness < activity.LivenessLeft, residence.DepartureOf(f).ExplainsStop():
 		return nil

@@ -1,0 +1,157 @@
+package connectivity
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// lostSourceFixes offers the failover from a cluster or, if that has taken place, the next step.
+func lostSourceFixes(model *flow.Model, lost *flow.Cluster) []repair.Fix {
+	fixes := failoverFixes(model, lost)
+	for _, f := range flowsFrom(model, lost) {
+		switch sign := signOfFailover(f); {
+		case sign == "":
+		case f.Moves == nil: // without a history, cutover status knows no step
+			text := fmt.Sprintf("%s If that was the failover, it is complete. Keep MirrorMaker 2 stopped for %s, also when %s returns.",
+				sign, f.Name(), f.Source)
+			fixes = append(fixes, repair.KafkaFix(text, 0)...)
+		default:
+			fixes = append(fixes, repair.KafkaFix(sign+" Check which failover steps remain.", 0, repair.CutoverStatusStep(f))...)
+		}
+	}
+	return fixes
+}
+
+// signOfFailover returns a sentence about what shows that groups have left the flow's source, or "" if nothing does.
+func signOfFailover(f *flow.Flow) string {
+	switch {
+	case residence.HasRecordedFailover(f):
+		return "The history has a failover from " + f.Source + " to " + f.Target + "."
+	case residence.AllKnownGroupsRunOnTarget(f):
+		return "Every known group of " + f.Source + " has members on " + f.Target + "."
+	}
+	return ""
+}
+
+// flowsFrom returns the flows that lead from the lost cluster to a working one.
+func flowsFrom(model *flow.Model, lost *flow.Cluster) (flows []*flow.Flow) {
+	for _, f := range model.Flows {
+		if f.Source == lost.Alias && f.Dst.ConnectionFailure == nil && model.OutageOf(f.Dst) == nil {
+			flows = append(flows, f)
+		}
+	}
+	return flows
+}
+
+// standbyFlowsFrom returns the flows along which the lost cluster's groups may fail over. There is none once they have left by one.
+func standbyFlowsFrom(model *flow.Model, lost *flow.Cluster) []*flow.Flow {
+	flows := slices.DeleteFunc(flowsFrom(model, lost), func(f *flow.Flow) bool {
+		return residence.PurposeOf(f).IsOptedOutOfOffsets() && !residence.HasRecordedFailover(f)
+	})
+	if slices.ContainsFunc(flows, func(f *flow.Flow) bool { return signOfFailover(f) != "" }) {
+		return nil
+	}
+	return slices.DeleteFunc(flows, residence.AllKnownGroupsLiveElsewhere)
+}
+
+// failoversFrom returns a failover for each standby of the lost cluster.
+func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Failover) {
+	if len(model.Flows) == 0 && len(model.Snap.Clusters) == 2 {
+		return failoverWithoutFlow(model, lost)
+	}
+	for _, f := range standbyFlowsFrom(model, lost) {
+		failovers = append(failovers, repair.Failover{
+			Source:        f.Source,
+			InputArgs:     repair.MM2DoctorInputArgs(f),
+			FlowFlag:      f.Source + ":" + f.Target,
+			StateFile:     model.StateFile,
+			StateSummary:  describeSavedGroups(f),
+			IsPartlyUp:    lost.ConnectionFailure == nil,
+			UsesTranslate: isUnprepared(f),
+			Groups:        model.Snap.Scope.Groups,
+			Topics:        model.Snap.Scope.Topics,
+			NeedsRelease:  model.StateFile == "" && f.NeedsReleaseForCheckpoints(),
+		})
+	}
+	return failovers
+}
+
+// isUnprepared reports whether only the checkpoints are left of a one-way flow. cutover is needed where a state file or
+// a history says more, and where groups may live on either cluster.
+func isUnprepared(f *flow.Flow) bool {
+	return f.Src.ConnectionFailure != nil && f.Model.StateFile == "" && f.Moves == nil && !residence.IsTwoWay(f)
+}
+
+// failoverWithoutFlow returns the failover for a user who specified only the bootstrap servers of two clusters. No flow
+// is known then, unless the target's topics show one.
+func failoverWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Failover {
+	sourceAlias, flowFlag := "source", repair.UnknownFlowFlag
+	if len(model.Snap.Scope.Flows) == 1 {
+		id := mm2.ParseFlowID(model.Snap.Scope.Flows[0])
+		sourceAlias, flowFlag = id.Source, id.FlagValue()
+	}
+	other := model.Clusters[model.Snap.Clusters[0].Alias]
+	if other == lost {
+		other = model.Clusters[model.Snap.Clusters[1].Alias]
+	}
+	if other.ConnectionFailure != nil || lost.Alias != sourceAlias {
+		return nil
+	}
+	return []repair.Failover{{
+		Source:        sourceAlias,
+		InputArgs:     repair.SurvivingClusterArgs(model, other),
+		FlowFlag:      flowFlag,
+		StateFile:     model.StateFile,
+		UsesTranslate: model.StateFile == "",
+	}}
+}
+
+func failoverFixes(model *flow.Model, lost *flow.Cluster) []repair.Fix {
+	switch failovers := failoversFrom(model, lost); len(failovers) {
+	case 0:
+		return nil
+	case 1:
+		step := repair.ManualStep{Text: "move the groups; the command shows the plan and asks before it writes", Command: failovers[0].Command()}
+		return repair.KafkaFix(failovers[0].Condition(), 0, step)
+	default:
+		return choiceOfStandbys(standbyFlowsFrom(model, lost), failovers)
+	}
+}
+
+// choiceOfStandbys gives each standby a fix of its own, so that no script runs the failovers one after the other.
+func choiceOfStandbys(flows []*flow.Flow, failovers []repair.Failover) (fixes []repair.Fix) {
+	for i, f := range flows {
+		text := fmt.Sprintf("To fail over to %s instead: %s", f.Target, describeStandby(f))
+		if i == 0 {
+			failovers[i].StateSummary = ""
+			text = fmt.Sprintf("%s It has %d standbys: which one is to take over? Choose only one. To fail over to %s: %s",
+				failovers[i].Condition(), len(flows), f.Target, describeStandby(f))
+		}
+		step := repair.ManualStep{Text: "move the groups to " + f.Target, Command: failovers[i].Command()}
+		fixes = append(fixes, repair.Fix{Mode: mm2.ModeKafka, Text: text, Steps: []repair.Step{step}, Parts: finding.FixTextParts{IsChoice: true}})
+	}
+	return fixes
+}
+
+func describeStandby(f *flow.Flow) string {
+	groups := map[string]bool{}
+	for _, c := range f.CheckpointSummary.OrZero().Newest {
+		groups[c.Group] = true
+	}
+	text := "it has checkpoints of " + finding.CountWithNoun(len(groups), "group")
+	if f.CheckpointSummary.Unknown() {
+		text = "its checkpoints could not be read"
+	}
+	if last := activity.LastReplication(f).Report(f); last != nil {
+		text += ", and last got records about " + finding.FormatAge(1000*last.AgeSeconds) + " ago"
+	}
+	return strings.TrimSpace(text + ". " + describeSavedGroups(f))
+}
