@@ -138,8 +138,7 @@ func (p twoPaths) describe() draft {
 	}
 }
 
-// findPrefixedDetours notes topics that reach a cluster directly and through a third one, under two names. That is how a standby
-// is kept during a migration, and how a mesh works, so it is no fault.
+// findPrefixedDetours finds topics that reach a cluster directly and through a third one, under two names.
 func findPrefixedDetours(all *fileSet) (found problems) {
 	g := all.graph()
 	prefixes := func(f *flow) bool { return f.isReplicating() && f.Policy().PrefixesNames() && !f.hasTransforms() }
@@ -208,7 +207,7 @@ type prefixedDetour struct {
 
 func (p prefixedDetour) describe() draft {
 	labels := labelsOf(p.direct, p.first, p.second)
-	return draft{
+	d := draft{
 		slug:       slugs.RecordsArriveTwice,
 		severity:   finding.Info,
 		at:         p.second.location(),
@@ -218,4 +217,11 @@ func (p prefixedDetour) describe() draft {
 			"subscribes to both gets each record twice.", p.direct.Source, p.direct.Target, p.direct.topicPrefix()+p.topic, labels[0],
 			p.second.topicPrefix()+p.first.topicPrefix()+p.topic, labels[1], labels[2]),
 	}
+	// Towards a standby, the longer path brings the offsets of the groups that run on the cluster in between.
+	if p.second.purpose().IsOptedOutOfOffsets() {
+		d.severity = finding.Warning
+		d.fixes = p.second.setup.textOnlyFix("Add %s to topics.exclude of %s, and keep the patterns that it has.",
+			strings.ReplaceAll(p.first.topicPrefix(), ".", "[.]")+".*", labels[2])
+	}
+	return d
 }

@@ -37,9 +37,10 @@ func (p *printer) lintPlaces(block lintBlock, places []location, changes []lineC
 	first := places[0]
 	isOld := func(c lineChange) bool { return c.number > 0 }
 	onlyAdds := changes != nil && !slices.ContainsFunc(changes, isOld)
+	hasSeveralLines := slices.ContainsFunc(places, func(s location) bool { return s.Line != first.Line || s.File != first.File })
 	quoted := slices.DeleteFunc(slices.Clone(places), func(s location) bool {
 		isChanged := s.File == first.File && s.Line > 0 && slices.ContainsFunc(changes, func(c lineChange) bool { return c.number == s.Line })
-		return isChanged || onlyAdds && (len(places) == 1 || s.Line == first.Line)
+		return isChanged || onlyAdds && !hasSeveralLines
 	})
 	heading := first
 	if changes != nil || len(first.line()) <= p.Screen.TextWidth()-term.Margin && strings.Contains(first.maskedLine(), first.Key) {

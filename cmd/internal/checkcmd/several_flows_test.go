@@ -42,3 +42,21 @@ func TestSuppressedFlowIsLeftOutOfAJoinedFinding(t *testing.T) {
 		t.Errorf("got %s", out)
 	}
 }
+
+func TestSecondCopyForRecordsOnlyIsAWarningUntilItIsExcluded(t *testing.T) {
+	t.Chdir(t.TempDir())
+	text := "clusters = a, b, c\na->b.enabled = true\nb->c.enabled = true\na->c.enabled = true\n"
+	for _, alias := range []string{"a", "b", "c"} {
+		text += alias + ".bootstrap.servers = " + alias + ":9092\n"
+	}
+	writeConfig(t, ".mm2doctor.yaml", "purpose: records\n")
+	writeConfig(t, "mm2.properties", text)
+	out := strings.Join(strings.Fields(outputOf("mm2.properties")), " ")
+	if !strings.Contains(out, "warning MM2D-409") || !strings.Contains(out, "Add a[.].* to topics.exclude of b->c") {
+		t.Errorf("got %s", out)
+	}
+	writeConfig(t, "mm2.properties", text+"b->c.topics.exclude = mm2.*[.]internal, .*[.]replica, __.*, a[.].*\n")
+	if out := outputOf("mm2.properties"); strings.Contains(out, "MM2D-409") {
+		t.Errorf("after the fix: %s", out)
+	}
+}
