@@ -14,9 +14,12 @@ func nameUnreadState(r *finding.Report, state *snapshot.UnreadState) {
 		return
 	}
 	entry := finding.NotChecked{Check: codes.WouldSkipRecords.String(), Why: state.Why, IsDetail: !state.Exists}
-	if state.Exists {
+	switch {
+	case state.IsUnsaved:
+		entry.Why += ". A failover would have old offsets, or none"
+	case state.Exists:
 		entry.Why += ". It may have recorded that a group would miss records. Restore it, or remove it and add --records"
-	} else {
+	default:
 		r.Summary.NotRead = append(r.Summary.NotRead, "the state file (it does not exist)")
 	}
 	r.NotChecked = slices.Insert(r.NotChecked, 0, entry)

@@ -79,6 +79,7 @@ func newModel(s *snapshot.Snapshot, o Options) *flow.Model { return withOptions(
 // withOptions also selects the groups. The options must be set before anything asks for a flow's purpose.
 func withOptions(model *flow.Model, o Options) *flow.Model {
 	model.StateFile, model.LagHistory, model.IgnoreReason = o.StateFile, o.LagHistory, o.ignoreReason
+	model.SavedFlows = o.SavedFlows
 	model.IsForMove, model.IsWholeDiagnosis = o.IsForMove, o.OnlyCodes == nil
 	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one
 	selection.Apply(model)

@@ -16,6 +16,7 @@ type Options struct {
 	MeasureLag   bool              // fill in Report.Lag
 	Expect       lint.Expectations // groups and topics that must be replicated
 	StateFile    string            // the state file that suggested commands name; empty if none is known
+	SavedFlows   []string          // the flows in that file; nil if it was not read
 	// IsForMove judges the flow for a move, which sets every offset of its groups: no offset counts as a leftover.
 	IsForMove bool
 	// Launcher precedes each suggested mm2doctor command, such as the kubectl exec that reaches this process's pod.

@@ -26,6 +26,10 @@ func (d connect) create(r *ReturnFlow, settings finding.NamedValues) action {
 		finding.JSONText(settingsMap(sourceConnectorSettings(d.Flow, settings))) + `)}`
 	create := pipeThroughJQ(CurlCommand(r.Opposite, "", source, "/config"), program,
 		CurlWorkerCommand(d.Flow, SendJSONOptions("POST", "@-"), "/connectors"))
+	workers := "the same workers"
+	if r.feed != nil {
+		create, workers = r.feed.connectorCopy(source, map[string]any{mm2.KeyTopics: noTopic}), "the workers of "+r.template().Name()
+	}
 	// The status is a 404 until the connector starts. curl's message about that would look like a failure.
 	hasStarted := condition{
 		Goal:      name + " has started",
@@ -36,9 +40,9 @@ func (d connect) create(r *ReturnFlow, settings finding.NamedValues) action {
 	}
 	isMissing := `[ -z "$now" ]`
 	return action{
-		note: returnFlowPermissionsNote(d.Flow),
+		note: r.permissionsNote(),
 		instructions: []finding.FixStep{{
-			Text: "create the connector " + name + " for " + d.Name() + " on the same workers, without any topic",
+			Text: "create the connector " + name + " for " + d.Name() + " on " + workers + ", without any topic",
 			Program: chain(
 				unlessDone(d.readFilter(mm2.KeyTopics), isMissing, name+" exists", create),
 				await(hasStarted, connectLimit)),

@@ -185,8 +185,8 @@ func TranslateCommand(f *flow.Flow, args ...string) string {
 	if f.Moves != nil && f.Moves.Dir != "" {
 		words = append(words, finding.ShellQuote(f.Moves.Dir))
 	}
-	if f.Model.StateFile != "" {
-		words = append(words, "--state", finding.ShellQuote(f.Model.StateFile))
+	if file := f.StateFile(); file != "" {
+		words = append(words, "--state", finding.ShellQuote(file))
 	}
 	for i := 0; i+1 < len(args); i += 2 {
 		words = append(words, args[i])

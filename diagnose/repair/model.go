@@ -37,6 +37,7 @@ type flowModel struct {
 	topicSettings         map[topicSettingKey]string
 	hasLoadedFile         bool // MirrorMaker 2 now runs with the user's file, which may differ from what it ran with
 	isCreated             bool // a step has created the source connector
+	isOnWorkersOfTarget   bool // it was created beside another flow into its target
 	isUpgraded            bool
 	hasDeletedCheckpoints bool
 	resetOnSource         []string // groups, whose next checkpoints replace the present ones

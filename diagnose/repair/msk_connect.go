@@ -236,12 +236,16 @@ func (d mskConnect) deleteSourceOffsets(partitions []sourcePartition) finding.Fi
 
 func (d mskConnect) create(r *ReturnFlow, settings finding.NamedValues) action {
 	source := flow.SourceConnectorClass
+	template := r.template().ConnectorName(source)
+	like := "the source.cluster.* and target.cluster.* settings of " + template + " swapped"
+	if r.feed != nil {
+		like = "the settings of " + template + ", but the source.cluster.* settings for " + d.Source
+	}
 	return action{
-		note: returnFlowPermissionsNote(d.Flow),
+		note: r.permissionsNote(),
 		instructions: []finding.FixStep{{
-			Text: fmt.Sprintf("create the connector %s on %s, with the source.cluster.* and target.cluster.* settings "+
-				"of %s swapped, and with these (aws kafkaconnect create-connector)",
-				d.ConnectorName(source), d.Target, r.Opposite.ConnectorName(source)),
+			Text: fmt.Sprintf("create the connector %s on %s, with %s, and with these (aws kafkaconnect create-connector)",
+				d.ConnectorName(source), d.Target, like),
 			Properties: sourceConnectorSettings(d.Flow, settings),
 			Undo:       "delete the connector",
 		}},

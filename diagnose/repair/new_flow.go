@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -12,25 +13,31 @@ import (
 
 // NewReturnFlow completes f, which does not exist yet, with the names under which ReturnFlow.Fix deploys it beside the opposite flow.
 func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
-	f.Mode, f.ConnectURL, f.WorkerVersion = opposite.Mode, opposite.ConnectURL, opposite.WorkerVersion
+	resource := cmp.Or(opposite.Resource, &snapshot.StrimziResource{})
+	return deployedBeside(f, opposite, mm2.ReturnName(resource.Name), mm2.ReturnName(opposite.SourceConnector))
+}
+
+// deployedBeside gives f the deployment mode of an existing flow, and the name of its own resource or source connector.
+func deployedBeside(f, existing snapshot.Flow, resource, sourceConnector string) snapshot.Flow {
+	f.Mode, f.ConnectURL, f.WorkerVersion = existing.Mode, existing.ConnectURL, existing.WorkerVersion
 	f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{})
 	switch {
-	case opposite.Resource != nil:
+	case existing.Resource != nil:
 		f.SourceConnector = f.Name() + "." + flow.SourceConnectorClass
 		f.Resource = &snapshot.StrimziResource{
-			APIVersion: opposite.Resource.APIVersion,
-			Namespace:  opposite.Resource.Namespace,
-			Name:       mm2.ReturnName(opposite.Resource.Name),
-			Live:       opposite.Resource.Live,
+			APIVersion: existing.Resource.APIVersion,
+			Namespace:  existing.Resource.Namespace,
+			Name:       resource,
+			Live:       existing.Resource.Live,
 			Sections:   []string{"sourceConnector", "sourceConnector.config"},
 		}
-		if opposite.Resource.WorkerPath == "spec.target" { // the new resource gets the same layout
-			f.Resource.WorkerPath = opposite.Resource.WorkerPath
+		if existing.Resource.WorkerPath == "spec.target" { // the new resource gets the same layout
+			f.Resource.WorkerPath = existing.Resource.WorkerPath
 		}
 		offsets := snapshot.ConfigEntry{Key: "offset.storage.topic", Value: mm2.OffsetStorageTopic.InGroup(f.Resource.Name)}
 		f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Worker: []snapshot.ConfigEntry{offsets}})
-	case opposite.SourceConnector != "":
-		f.SourceConnector = mm2.ReturnName(opposite.SourceConnector)
+	case existing.SourceConnector != "":
+		f.SourceConnector = sourceConnector
 	}
 	return f
 }
@@ -83,11 +90,11 @@ func (s createReturnFlowStep) plan(m *flowModel) action {
 	return a
 }
 
-func (createReturnFlowStep) apply(m *flowModel) {
+func (s createReturnFlowStep) apply(m *flowModel) {
 	// This makes noTopic the undo of the step that adds the topics. Removing the setting would select the default, .*,
 	// and loop every topic that the opposite flow replicates.
 	m.settings[settingKey{flow.SourceConnectorClass, mm2.KeyTopics}] = noTopic
-	m.isCreated = true
+	m.isCreated, m.isOnWorkersOfTarget = true, s.change.feed != nil
 }
 
 // sourceConnectorSettings returns the settings of a new source connector, apart from those of its clients.
@@ -101,10 +108,14 @@ func sourceConnectorSettings(f *flow.Flow, own finding.NamedValues) finding.Name
 	return slices.Concat(identity, ByteArrayConverterSettings, own)
 }
 
-// returnFlowPermissionsNote is needed because the return flow logs in as the opposite one does.
-func returnFlowPermissionsNote(f *flow.Flow) string {
+// permissionsNote is needed because a new flow logs in as the existing ones do.
+func (r *ReturnFlow) permissionsNote() string {
+	roles := "failback,mm2"
+	if r.feed != nil {
+		roles = "mm2"
+	}
 	return fmt.Sprintf("With ACLs, MirrorMaker 2 must be allowed to read these topics on %s, and to write them on %s: "+
-		"mm2doctor acls --for failback,mm2 lists what it needs.", f.Source, f.Target)
+		"mm2doctor acls --for %s lists what it needs.", r.Flow.Source, r.Flow.Target, roles)
 }
 
 func settingsMap(values finding.NamedValues) map[string]any {

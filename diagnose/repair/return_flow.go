@@ -24,16 +24,31 @@ type ReturnFlow struct {
 	Looping        []string                       // target topics that Opposite replicates
 	FilteredOut    []string                       // target topics that only the configured filters of Opposite keep from looping
 	Brokers        map[string]int                 // the size of each cluster, by alias; 0 if unknown
+
+	feed *Feed // nil unless Flow stays, in the place of another flow into its target
+}
+
+// template returns the flow whose settings Flow gets if it is new.
+func (r *ReturnFlow) template() *flow.Flow {
+	if r.feed == nil {
+		return r.Opposite
+	}
+	return cmp.Or(r.feed.Earlier, r.Flow)
+}
+
+// Policy returns the replication policy with which Flow will run.
+func (r *ReturnFlow) Policy() mm2.Policy {
+	if _, isInherited := r.inherited(mm2.KeyPolicyClass); !isInherited || isEnabled(r.Flow) {
+		return r.Flow.EffectiveReplicationPolicy()
+	}
+	policy := r.template().EffectiveReplicationPolicy()
+	policy.SourceAlias = r.Flow.Source
+	return policy
 }
 
 // AddTopic notes what must change for a source topic. It fails if no change of the filters would replicate the topic.
 func (r *ReturnFlow) AddTopic(topic string) error {
-	f, o := r.Flow, r.Opposite
-	policy := f.EffectiveReplicationPolicy()
-	if _, isInherited := r.inherited(mm2.KeyPolicyClass); isInherited && !isEnabled(f) {
-		policy = o.EffectiveReplicationPolicy()
-		policy.SourceAlias = f.Source
-	}
+	f, o, policy := r.Flow, r.Opposite, r.Policy()
 	target, isKnown := policy.FormatRemoteTopic(f.Source, topic)
 	isCycle, _ := policy.IsCycle(topic, f.Target)
 	isInternal, _ := policy.IsInternal(topic, f.PossibleReleases().Version)
@@ -84,7 +99,10 @@ func (r *ReturnFlow) steps() (steps []Step) {
 		return steps
 	}
 	steps = slices.Concat(steps, r.replicationSteps(), r.taskChecks())
-	if owner := r.Opposite.StrimziResource().Owner; !isEnabled(r.Flow) && owner != "" {
+	if r.feed != nil {
+		steps = append(steps, r.feed.checkpointConnectorSteps()...)
+	}
+	if owner := r.template().StrimziResource().Owner; !isEnabled(r.Flow) && owner != "" {
 		steps = append(steps, guardedStep{step: saveManifestStep(r.Flow, owner), requires: r.loopAlarms()})
 	}
 	return steps
@@ -103,7 +121,7 @@ func (r *ReturnFlow) render(text string, steps []Step, earlier ...Step) finding.
 	if objection = cmp.Or(objection, t.run(steps)); objection != nil {
 		return finding.Fix{Mode: DeploymentMode(f), Text: objection.text}
 	}
-	if len(t.handedOver) > 0 {
+	if len(t.handedOver) > 0 && r.feed == nil {
 		r.protectOtherWaves(t.instructions[first:])
 		r.confirmLastingExclusion(t.instructions[first:])
 	}
@@ -112,7 +130,7 @@ func (r *ReturnFlow) render(text string, steps []Step, earlier ...Step) finding.
 	isSecured := adminFile(f.Src) != "" || adminFile(f.Dst) != ""
 	createsConnector := f.RunsOnConnect() && !isEnabled(f) // that step has the note too
 	if len(r.Missing) > 0 && isSecured && !createsConnector {
-		text += " " + returnFlowPermissionsNote(f)
+		text += " " + r.permissionsNote()
 	}
 	return finding.Fix{
 		Mode:       DeploymentMode(f),
@@ -125,6 +143,9 @@ func (r *ReturnFlow) render(text string, steps []Step, earlier ...Step) finding.
 // whatToRenew is for the services that would go on with the deployment as it was before the change. It asks for no restart of
 // follow, which would then write along a flow that only brings records back.
 func (r *ReturnFlow) whatToRenew() string {
+	if r.feed != nil && r.Flow.RunsOnConnect() {
+		return "Add " + r.Flow.Name() + " to any file or export that mm2doctor reads, also for watch or the chart's pod."
+	}
 	switch DeploymentMode(r.Flow) {
 	case mm2.ModeStrimzi:
 		return "Renew any export that watch or the chart's pod reads, with both resources."
@@ -200,7 +221,7 @@ func (r *ReturnFlow) restoredHeartbeats() finding.NamedValues {
 	isOff := func(f *flow.Flow) bool {
 		return f.SettingEquals(flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled, "false") == tristate.Yes
 	}
-	if !isOff(r.Flow) || isOff(r.Opposite) {
+	if !isOff(r.Flow) || isOff(r.Opposite) && r.feed == nil {
 		return nil
 	}
 	return finding.NamedValues{{Name: mm2.KeyEmitHeartbeatsEnabled, Value: "true"}}
@@ -249,18 +270,22 @@ func (r *ReturnFlow) startOffsets() []sourceOffset {
 }
 
 // filterSettings returns the filters that let the missing topics pass. A flow that is not enabled gets no other topics: its filter is
-// inherited or outdated, and would replicate their history.
+// inherited or outdated, and would replicate their history. Only a feed continues the filters of the earlier flow.
 func (r *ReturnFlow) filterSettings() finding.NamedValues {
-	var included []string
-	if isEnabled(r.Flow) {
-		included = filterList(r.Flow, flow.SourceConnectorClass, mm2.KeyTopics)
+	var included, leftOut []string
+	filters := r.Flow
+	if r.feed != nil && !isEnabled(r.Flow) {
+		filters, leftOut = r.template(), r.feed.LeftOut
+	}
+	if isEnabled(r.Flow) || r.feed != nil {
+		included = filterList(filters, flow.SourceConnectorClass, mm2.KeyTopics)
 	}
 	isIncluded := matcher(strings.Join(included, ", "))
 	included = append(included, literalPatterns(slices.DeleteFunc(slices.Clone(r.Missing), isIncluded))...)
 	values := finding.NamedValues{{Name: mm2.KeyTopics, Value: strings.Join(included, ", ")}}
 
 	var excluded []string
-	before := filterList(r.Flow, flow.SourceConnectorClass, mm2.KeyTopicsExclude)
+	before := filterList(filters, flow.SourceConnectorClass, mm2.KeyTopicsExclude)
 	for _, pattern := range before {
 		isExcluded := matcher(pattern)
 		names := slices.DeleteFunc(slices.Clone(r.Missing), func(topic string) bool { return !isExcluded(topic) })
@@ -270,6 +295,11 @@ func (r *ReturnFlow) filterSettings() finding.NamedValues {
 		case strings.ReplaceAll(pattern, `\.`, ".") != names[0]:
 			excluded = append(excluded, "(?!"+strings.Join(literalPatterns(names), "$|")+"$)(?:"+pattern+")")
 		}
+	}
+	excluded = append(excluded, literalPatterns(slices.DeleteFunc(slices.Clone(leftOut), func(t string) bool { return !isIncluded(t) }))...)
+	// A new connector begins with the settings of its template, and a flow of mm2.properties with its own.
+	if !r.Flow.RunsOnConnect() {
+		before = filterList(r.Flow, flow.SourceConnectorClass, mm2.KeyTopicsExclude)
 	}
 	if !slices.Equal(excluded, before) {
 		list := cmp.Or(strings.Join(excluded, ", "), noTopic)
@@ -284,7 +314,7 @@ const noTopic = "__no-topic"
 func (r *ReturnFlow) inherited(key string) (value string, isInherited bool) {
 	for _, connector := range flow.SourceAndCheckpointConnectors {
 		own, hasOwn := r.Flow.Setting(connector, key).Get()
-		if e, st := r.Opposite.Setting(connector, key).Get(); st == snapshot.Known && !e.Default {
+		if e, st := r.template().Setting(connector, key).Get(); st == snapshot.Known && !e.Default {
 			return e.Value, hasOwn != snapshot.Known || own.Default
 		}
 	}
@@ -294,6 +324,9 @@ func (r *ReturnFlow) inherited(key string) (value string, isInherited bool) {
 // newFlowSettings returns the settings of a flow that only brings records back. It must not turn aborted records into committed ones, and
 // must leave the group offsets, topic configuration and ACLs of its target alone.
 func (r *ReturnFlow) newFlowSettings() finding.NamedValues {
+	if r.feed != nil {
+		return r.feed.settings()
+	}
 	values := finding.NamedValues{{Name: "consumer." + mm2.KeyIsolation, Value: "read_committed"}}
 	for _, key := range conf.OffInReturnFlow {
 		if key != mm2.KeySyncGroupOffsetsEnabled || !r.Flow.RunsOnConnect() { // on Connect the new flow has no checkpoint connector
@@ -313,7 +346,7 @@ func (r *ReturnFlow) newFlowSettings() finding.NamedValues {
 // connector, since its workers may be others.
 func (r *ReturnFlow) inheritedSizeLimits() (values finding.NamedValues) {
 	for _, name := range []string{"max.request.size", "buffer.memory"} {
-		if limit := producerSetting(r.Opposite, name); limit != "" && producerSetting(r.Flow, name) == "" {
+		if limit := producerSetting(r.template(), name); limit != "" && producerSetting(r.Flow, name) == "" {
 			values = append(values, snapshot.NameValue{Name: "producer.override." + name, Value: limit})
 		}
 	}

@@ -179,7 +179,7 @@ func (storeSourceOffsetsStep) apply(*flowModel) {} // the model holds no offsets
 // workers of the opposite flow, which are attached to its source.
 func (m *flowModel) workerCluster() *flow.Cluster {
 	overridesProducer := m.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known()
-	if m.Mode == mm2.ModeConnect && (m.isCreated || overridesProducer) {
+	if m.Mode == mm2.ModeConnect && (m.isCreated || overridesProducer) && !m.isOnWorkersOfTarget {
 		return m.Src
 	}
 	return m.Dst

@@ -21,15 +21,22 @@ const ownershipLabels = `^app.kubernetes.io/(instance|managed-by)$|argoproj.io/|
 func (d strimzi) create(r *ReturnFlow, settings finding.NamedValues) action {
 	name := d.StrimziResource().Name
 	labels := "(.metadata.labels // {} | with_entries(select(.key | test(" + finding.JSONText(ownershipLabels) + ") | not)))"
-	program := fmt.Sprintf(`{apiVersion, kind, metadata: {name: %s, labels: %s}, spec: (.spec | %s)}`,
-		finding.JSONText(name), labels, d.reverseSpecProgram(r.Opposite, settings)+d.storageFactorsProgram(r))
-	read, write := KubectlCommand(r.Opposite, "get", "-o json"), "kubectl create"+NamespaceFlag(d.Flow)
+	head := fmt.Sprintf(`apiVersion, kind, metadata: {name: %s, labels: %s}`, finding.JSONText(name), labels)
+	var read, program string
+	if r.feed != nil {
+		read, program = r.feed.resourceCopy()
+		program += ` | {` + head + `, spec}`
+	} else {
+		read = KubectlCommand(r.Opposite, "get", "-o json")
+		program = `{` + head + `, spec: (.spec | ` + d.reverseSpecProgram(r.Opposite, settings) + d.storageFactorsProgram(r) + `)}`
+	}
+	write := "kubectl create" + NamespaceFlag(d.Flow)
 	create := chain(
 		shell.Show(pipeThroughJQ(read, program+" | "+maskSecretsProgram(), write+" --dry-run=client -o yaml -f -")),
 		shell.Confirm{"Create this resource? Values that may be secret are hidden only here."},
 		pipeThroughJQ(read, program, write+" -f -"))
 	return action{
-		note: returnFlowPermissionsNote(d.Flow),
+		note: r.permissionsNote(),
 		instructions: []finding.FixStep{{
 			Text: "create the KafkaMirrorMaker2 " + name + " for " + d.Name() + ", without any topic",
 			Program: chain(
@@ -64,26 +71,34 @@ func (d strimzi) reverseSpecProgram(opposite *flow.Flow, settings finding.NamedV
 		`($mirror.sourceConnector.config // {} | ` + swappedClientSettings + `) as $clients | ` +
 		fmt.Sprintf(`.mirrors = [{topicsPattern: %s, sourceConnector: {config: ($clients + %s)}}] | `, quote(noTopic), quote(settingsMap(settings)))
 	if HasV1Layout(d.Flow) {
-		worker := map[string]string{
-			"groupId":            name,
-			"configStorageTopic": mm2.ConfigStorageTopic.InGroup(name),
-			"offsetStorageTopic": mm2.OffsetStorageTopic.InGroup(name),
-			"statusStorageTopic": mm2.StatusStorageTopic.InGroup(name),
-		}
-		return start + `.target as $old | .target = $mirror.source + ` + quote(worker) + ` | ` +
+		return start + `.target as $old | .target = $mirror.source + ` + quote(workerFields(name)) + ` | ` +
 			`.target.config = ($old | ofWorker) + .target.config | ` +
 			`.mirrors[0].source = ($old | .config = ofClients | del(.groupId, .configStorageTopic, .offsetStorageTopic, .statusStorageTopic))`
 	}
-	worker := map[string]string{
+	return start + fmt.Sprintf(`(.clusters[] | select(.alias == %[1]s) | ofWorker) as $old | .connectCluster = %[2]s | `+
+		`(.clusters[] | select(.alias == %[2]s) | .config) |= $old + . + %[3]s | `+
+		`(.clusters[] | select(.alias == %[1]s)) |= (.config = ofClients) | `+
+		`.mirrors[0] += {sourceCluster: %[1]s, targetCluster: %[2]s}`, quote(d.Source), quote(d.Target), quote(workerSettings(name)))
+}
+
+// workerFields gives the workers of a resource their own group and storage topics, in the layout of the API v1.
+func workerFields(name string) map[string]string {
+	return map[string]string{
+		"groupId":            name,
+		"configStorageTopic": mm2.ConfigStorageTopic.InGroup(name),
+		"offsetStorageTopic": mm2.OffsetStorageTopic.InGroup(name),
+		"statusStorageTopic": mm2.StatusStorageTopic.InGroup(name),
+	}
+}
+
+// workerSettings is workerFields for the layout of v1beta2.
+func workerSettings(name string) map[string]string {
+	return map[string]string{
 		"group.id":             name,
 		"config.storage.topic": mm2.ConfigStorageTopic.InGroup(name),
 		"offset.storage.topic": mm2.OffsetStorageTopic.InGroup(name),
 		"status.storage.topic": mm2.StatusStorageTopic.InGroup(name),
 	}
-	return start + fmt.Sprintf(`(.clusters[] | select(.alias == %[1]s) | ofWorker) as $old | .connectCluster = %[2]s | `+
-		`(.clusters[] | select(.alias == %[2]s) | .config) |= $old + . + %[3]s | `+
-		`(.clusters[] | select(.alias == %[1]s)) |= (.config = ofClients) | `+
-		`.mirrors[0] += {sourceCluster: %[1]s, targetCluster: %[2]s}`, quote(d.Source), quote(d.Target), quote(worker))
 }
 
 // storageFactorsProgram continues reverseSpecProgram, if the new workers' cluster needs other replication factors.

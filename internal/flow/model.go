@@ -29,6 +29,8 @@ type Model struct {
 
 	// StateFile is the state file that suggested commands name. It is empty if none is known.
 	StateFile string
+	// SavedFlows names the flows in that file. It is nil if the file was not read.
+	SavedFlows []string
 	// LagHistory holds the progress in the earlier rounds of a long-running command. It is nil for other commands.
 	LagHistory *lag.History
 	// ExpectedTopics has the topics that the operator requires to be replicated.

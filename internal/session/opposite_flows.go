@@ -37,10 +37,14 @@ func OpenForFailback(ctx context.Context, o Config) (*Session, error) {
 	}
 	id := mm2.ParseFlowID(name)
 	if err != nil {
-		o.Flows = []string{id.Reversed().String()}
-		o.Source, o.Target, o.SourceConfig, o.TargetConfig = o.Target, o.Source, o.TargetConfig, o.SourceConfig
-		opposite, oppositeErr := Open(ctx, o)
+		reversed := o
+		reversed.Flows = []string{id.Reversed().String()}
+		reversed.Source, reversed.Target, reversed.SourceConfig, reversed.TargetConfig = o.Target, o.Source, o.TargetConfig, o.SourceConfig
+		opposite, oppositeErr := Open(ctx, reversed)
 		if oppositeErr != nil {
+			if planned, isOpen := openForPlannedFlow(ctx, o, id); isOpen {
+				return planned, nil
+			}
 			return s, err
 		}
 		s = opposite
@@ -51,8 +55,7 @@ func OpenForFailback(ctx context.Context, o Config) (*Session, error) {
 // FindFlow returns a flow that the input describes, even if it is disabled or --flow does not select it.
 func (s *Session) FindFlow(id mm2.FlowID) (snapshot.Flow, bool) {
 	for _, f := range s.AllFlows() {
-		isInferred := f.Mode == mm2.ModeDiscovered && s.IsLive() && !s.AddressesOnly // added by IncludeFormerFlow
-		if f.Name() == id.String() && !isInferred {
+		if f.Name() == id.String() && !s.isInferred(f) {
 			return f, true
 		}
 	}
@@ -64,14 +67,19 @@ func (s *Session) FindFlow(id mm2.FlowID) (snapshot.Flow, bool) {
 
 // InferOppositeFlow returns the flow in the opposite direction of f, assuming the same replication policy and offset-syncs.topic.location.
 func InferOppositeFlow(f snapshot.Flow) snapshot.Flow {
-	naming := collect.TopicNamingSettings{Source: f.Target, Target: f.Source, PolicyClass: f.Policy.Class, Separator: f.Policy.Separator,
+	return InferFlow(mm2.FlowID{Source: f.Target, Target: f.Source}, f)
+}
+
+// InferFlow returns a flow with the replication policy and the offset-syncs.topic.location of f.
+func InferFlow(id mm2.FlowID, f snapshot.Flow) snapshot.Flow {
+	naming := collect.TopicNamingSettings{Source: id.Source, Target: id.Target, PolicyClass: f.Policy.Class, Separator: f.Policy.Separator,
 		SeparatorSet: true, InternalSeparatorEnabled: f.Policy.InternalSeparator == f.Policy.Separator}
 	if f.SyncsCluster == f.Target {
 		naming.OffsetSyncsLocation = "target"
 	}
-	opposite := collect.NewFlow(naming)
-	opposite.Mode = mm2.ModeDiscovered
-	return opposite
+	inferred := collect.NewFlow(naming)
+	inferred.Mode = mm2.ModeDiscovered
+	return inferred
 }
 
 // IncludeFormerFlow makes TakeSnapshot read a flow that may no longer run, because a failback needs the offset syncs
@@ -91,14 +99,7 @@ func (s *Session) IncludeFormerFlow(ctx context.Context, id mm2.FlowID) error {
 		}
 		s.Request.Flows, s.Request.UnresolvedFlows = append(s.Request.Flows, f), nil
 	}
-	if s.deployment == nil {
-		return nil
-	}
-	unopened := slices.DeleteFunc([]string{id.Source, id.Target}, s.HasCluster)
-	if len(unopened) == 0 {
-		return nil
-	}
-	return s.deployment.config.openClusters(ctx, s, s.deployment.inputs, []snapshot.Flow{{Source: id.Source, Target: id.Target}}, unopened, nil)
+	return s.IncludeClusters(ctx, id)
 }
 
 // BootstrapOf returns a cluster's addresses, also if the session has not opened it, and the user's client properties file for it.

@@ -5,7 +5,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -22,8 +21,7 @@ func (o *Config) addOppositeResources(s *Session, inputs *input.LoadedFiles, sel
 		if configured == nil {
 			continue
 		}
-		opposite := o.flowFromConfig(inputs, configured)
-		opposite.File, opposite.Principal = resource.File, collect.Principals(resource, configured)
+		opposite := o.flowOfResource(inputs, resource, configured)
 		s.oppositeFlows, s.Request.UnselectedFlows = append(s.oppositeFlows, opposite), append(s.Request.UnselectedFlows, opposite)
 	}
 }

@@ -85,6 +85,7 @@ func OpenSaved(ctx context.Context, o Config, d *saved.Deployment) (*Session, er
 	r := &s.Request
 	r.Tool, r.GroupFilter, r.NamedGroups, r.MM2Version = o.Tool, groups, NamesWithoutWildcards(o.Groups), o.MM2Version
 	r.Scope = o.selectionFlags(&input.LoadedFiles{})
+	s.IsFromSavedDeployment = true
 	s.AddSaved(d)
 	return s, nil
 }

@@ -48,6 +48,8 @@ type Config struct {
 	// MayLackSource lets the target alone show the flow, if only addresses are given and the source is unreachable. That
 	// is a guess, which a long-running command should not keep.
 	MayLackSource bool
+	// AllowsPlannedFlow lets OpenForFailback take a flow that does not exist yet, if other flows have both its clusters.
+	AllowsPlannedFlow bool
 	// ReadsConnectTopics looks for the topics of a Connect worker. With only addresses, they show the connectors; beside
 	// ConnectURL, they date the tasks. A diagnosis needs that, and a command that sets offsets should not wait for it.
 	ReadsConnectTopics bool
@@ -79,6 +81,8 @@ type Session struct {
 	AddMoves func(*snapshot.Snapshot)
 	// AddressesOnly is set if no file was given and the flows were discovered from the clusters' topics.
 	AddressesOnly bool
+	// IsFromSavedDeployment is set if a state file or the history stands in for the configuration.
+	IsFromSavedDeployment bool
 	// ReadPodLogs makes each snapshot include the KafkaMirrorMaker2 resource's status and the logs of its pods. It
 	// applies only if the resource was read from Kubernetes (the argument kmm2/NAME).
 	ReadPodLogs     bool

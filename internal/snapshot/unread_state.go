@@ -10,6 +10,8 @@ type UnreadState struct {
 	Why string // names the file
 	// Exists is false for a missing file, which may never have been written. One that exists may have recorded harm.
 	Exists bool
+	// IsUnsaved is set with Exists if this process should keep the file up to date, and cannot.
+	IsUnsaved bool
 }
 
 // SetUnreadState replaces the earlier value. state is nil if the file was read.
@@ -22,6 +24,9 @@ func (s *Snapshot) SetUnreadState(state *UnreadState) {
 	if state.Exists {
 		reason.Code = ReasonUnreadable
 	}
+	if state.IsUnsaved {
+		reason.Code = ReasonFailed
+	}
 	s.FailedReads = append(s.FailedReads, reason)
 }
 
@@ -31,7 +36,8 @@ func (s *Snapshot) UnreadState() *UnreadState {
 	if at < 0 {
 		return nil
 	}
-	return &UnreadState{Why: s.FailedReads[at].Why, Exists: s.FailedReads[at].Code == ReasonUnreadable}
+	reason := s.FailedReads[at]
+	return &UnreadState{Why: reason.Why, Exists: reason.Code != ReasonNoOrigin, IsUnsaved: reason.Code == ReasonFailed}
 }
 
 func isAboutStateFile(reason UnknownReason) bool { return reason.API == stateFileAPI }

@@ -27,6 +27,8 @@ const (
 	UnwritableHistory  = "unwritable-history"
 	SyncTowardsHome    = "sync-towards-home"
 	TestOutput         = "test-output"
+	LostStandby        = "lost-standby"
+	StarvedFlow        = "starved-flow"
 	AcceptLag          = "lag"            // do not wait for unreplicated records
 	AcceptTargetWrites = "target-records" // do not wait for the target logs to stand still
 	AcceptStartAtEnd   = "start-at-end"   // a partition without a commit starts after its present records
@@ -45,7 +47,7 @@ var namedObstacles = []string{
 	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
 	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
 	SyncTowardsHome, TestOutput, AcceptAlreadyMoved, AcceptRealMove, AcceptWasDrill,
-	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay,
+	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay, LostStandby, StarvedFlow,
 }
 
 // formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in

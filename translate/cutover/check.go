@@ -79,6 +79,10 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	if err != nil {
 		return nil, err
 	}
+	feed, err := r.checkFeed(ctx, ready)
+	if remaining, _ := splitAccepted(feed, r.acceptedIDs()); err != nil || len(remaining) > 0 {
+		return feed, err // other obstacles would be its consequences
+	}
 	isNothingKnown := r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0
 	if isNothingKnown {
 		ready.Notes = nil // the plan has them, and says where offsets could come from
@@ -104,8 +108,9 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	if err != nil || ready.plan == nil {
 		return obstacles, err
 	}
-	obstacles = append(r.drillObstacles(ready.Groups, view), obstacles...)
-	return r.checkApplications(ctx, ready, view, obstacles)
+	obstacles = slices.Concat(r.drillObstacles(ready.Groups, view), feed, obstacles)
+	obstacles, err = r.checkApplications(ctx, ready, view, obstacles)
+	return append(obstacles, r.checkOtherFlows(ready)...), err
 }
 
 // readInventory reads the source's groups and topics, and keeps them in ready.inventory. If the source is lost, it

@@ -17,6 +17,8 @@ func (r *route) taskCommand(t history.Task) string {
 	switch t.Kind {
 	case history.TaskRepairFlow:
 		return r.DiagnoseCommand("--flow", mm2.FlowID{Source: t.From, Target: t.To}.FlagValue())
+	case history.TaskChangeFeed:
+		return r.CheckCommand(mm2.FlowID{Source: t.From, Target: t.To})
 	case history.TaskExportLost:
 		return r.CompareCommand(ExportFlags(t.ExportFile, t.From, t.To)...)
 	}

@@ -100,8 +100,8 @@ func endOfReplicas(row *plan.Row) (int64, endQuality) {
 	return *row.TargetOffset, exactEnd
 }
 
-// translateLogEnds accepts any number of duplicates, and none of the run's flags that allow a skip.
-func (r *runner) translateLogEnds(ctx context.Context, ends map[string][]int64) (*plan.Plan, error) {
+// selectionOfEnds accepts any number of duplicates, and none of the run's flags that allow a skip.
+func selectionOfEnds(ends map[string][]int64) planner.Selection {
 	sel := planner.Selection{Options: plan.Options{MaxDuplicates: math.MaxInt64}}
 	for _, topic := range slices.Sorted(maps.Keys(ends)) {
 		for id, end := range ends[topic] {
@@ -109,6 +109,10 @@ func (r *runner) translateLogEnds(ctx context.Context, ends map[string][]int64) 
 			sel.GrouplessOffsets = append(sel.GrouplessOffsets, plan.GrouplessOffset{TopicPartition: at, Offset: end})
 		}
 	}
+	return sel
+}
+
+func (r *runner) translateLogEnds(ctx context.Context, ends map[string][]int64) (*plan.Plan, error) {
 	s := r.Session.Fork()
 	defer s.Close()
 	o := r.planningOptions()
@@ -117,6 +121,6 @@ func (r *runner) translateLogEnds(ctx context.Context, ends map[string][]int64) 
 	if err != nil {
 		return nil, err
 	}
-	p, _, err := pl.Plan(ctx, sel)
+	p, _, err := pl.Plan(ctx, selectionOfEnds(ends))
 	return p, err
 }

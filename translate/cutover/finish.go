@@ -155,7 +155,8 @@ func (r *runner) recordIncident(kind history.IncidentKind, names []string, detai
 // Without these changes, it could overwrite the new offsets, or would not keep the other cluster ready for a failover.
 func (r *runner) reportRemaining(ctx context.Context) {
 	// groups.exclude is one list, so its new value must also have the groups of waves that ran beside this one.
-	if waves, err := r.Store.Waves(); err == nil {
+	waves, err := r.Store.Waves()
+	if err == nil {
 		r.history = history.New(r.Store, waves, r.direction())
 	}
 
@@ -165,8 +166,8 @@ func (r *runner) reportRemaining(ctx context.Context) {
 		IsTwoWay:   r.move.IsTwoWay,
 		LeftBehind: r.history.LeftBehind(),
 	}
-	if remaining := r.history.TasksAfterMove(r.direction(), state); len(remaining) > 0 {
-		tasks := r.withInstructions(remaining, state.Flows)
+	tasks := r.withInstructions(r.history.TasksAfterMove(r.direction(), state), state.Flows)
+	if tasks = append(tasks, r.thirdClusterTasks(waves)...); len(tasks) > 0 {
 		WriteTaskScripts(r.Store.Dir, tasks)
 		r.report(Event{Kind: EventRemaining, Tasks: tasks})
 	}

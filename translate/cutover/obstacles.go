@@ -39,6 +39,7 @@ type Obstacle struct {
 
 	flowToCreate    *NewFlow // a flow that Fix deploys outside the input
 	needsReturnFlow bool
+	setsUpFeed      bool
 }
 
 // Record converts the obstacle to the form that is stored in the wave's history file.

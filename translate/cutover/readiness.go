@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
@@ -65,12 +66,18 @@ type Readiness struct {
 	plan           *plan.Plan
 	inventory      *saved.Inventory // nil if the source is lost
 	usesReturnFlow bool
+	otherFlows     []history.OtherFlow
 	noteKinds      map[string]NoteKind
 }
 
 // IsFailover reports whether the check is that of a real failover. That of a drill is made without the source too.
 func (r *Readiness) IsFailover() bool {
 	return history.KindOfNewMove(r.From.Lost, r.IsDrill) == history.Failover
+}
+
+// AwaitsFeed reports whether the check has ended at the flow, which must first take the place of another into the target.
+func (r *Readiness) AwaitsFeed() bool {
+	return slices.ContainsFunc(r.Obstacles, func(o Obstacle) bool { return o.setsUpFeed })
 }
 
 // BlockedGroups returns the groups that keep a failover from moving the others, sorted. It returns nil if there are no

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -40,6 +41,8 @@ type Request struct {
 	RunCommand      func(wave *history.Wave, flags ...string) string
 	CompareCommand  func(flags ...string) string
 	DiagnoseCommand func(flags ...string) string
+	// CheckCommand returns the command line of cutover check along any flow of the deployment.
+	CheckCommand func(mm2.FlowID) string
 
 	// KeptStateFile is the path of the state file that watch or follow should keep current, or "" if none is configured.
 	// WatchCommand and StatusCommand return command lines of watch and cutover status. Only the status uses them.

@@ -74,7 +74,10 @@ func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history
 	r.fromInfo = plan.Cluster{Alias: direction.Source, Lost: q.isSourceLost()}
 	r.toInfo = plan.Cluster{Alias: direction.Target}
 
-	var err error
+	err := r.refuseFlowForRecords()
+	if err != nil {
+		return nil, err
+	}
 	r.to, err = r.connect(ctx, &r.toInfo)
 	if err == nil && !r.isSourceLost() {
 		r.from, err = r.connect(ctx, &r.fromInfo)

@@ -23,7 +23,7 @@ func WriteObstacleScripts(dir string, ready *Readiness, wave string) {
 	for i := range ready.Obstacles {
 		o := &ready.Obstacles[i]
 		// The flow for a failback always gets a script: in the wrong order, its steps start a replication loop.
-		isAlwaysScripted := o.needsReturnFlow || o.ID == ApplicationACLs
+		isAlwaysScripted := o.needsReturnFlow || o.setsUpFeed || o.ID == ApplicationACLs
 		if o.Fix.NeedsScript() || isAlwaysScripted && len(o.Fix.Steps) > 0 {
 			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)",
 				ready.From.Alias, ready.To.Alias, o.Title, o.ID)
@@ -37,6 +37,9 @@ func WriteObstacleScripts(dir string, ready *Readiness, wave string) {
 func (o *Obstacle) remedyName() string {
 	if o.needsReturnFlow {
 		return "return-flow"
+	}
+	if o.setsUpFeed {
+		return "feed"
 	}
 	for _, c := range finding.Codes {
 		if c.Code.String() == o.ID {

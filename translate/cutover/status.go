@@ -51,6 +51,15 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		return nil, err
 	}
 
+	if len(waves) == 0 && q.Session != nil && q.Planning.Flow == "" && q.Session.IsLive() {
+		if model := q.Session.ConfiguredModel(); model.HasThirdCluster() {
+			return readStatusOfAll(ctx, q, model)
+		}
+	}
+	return readStatusOfPair(ctx, q, waves)
+}
+
+func readStatusOfPair(ctx context.Context, q Request, waves []*history.Wave) (*Status, error) {
 	s := &Status{
 		SchemaVersion: SchemaVersion,
 		Tool:          q.Planning.Tool,

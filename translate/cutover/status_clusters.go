@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -55,22 +56,39 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	remaining := r.history.RemainingTasks(state)
 	s.Tasks = append(s.Tasks, r.withInstructions(remaining, r.pair.flows)...)
 	s.addWayBack(ctx, r, state, remaining)
+	s.addRequiredTasks(r.thirdClusterTasks(r.waves))
 	s.Notes = slices.Concat(s.Notes, progressNotes(r.history), r.resumingFlowNotesOfHistory(seen, s.WayBack))
 	s.addDrillTasks(ctx, r)
 	return nil
+}
+
+// addRequiredTasks keeps the optional tasks last.
+func (s *Status) addRequiredTasks(tasks []Task) {
+	at := slices.IndexFunc(s.Tasks, func(t Task) bool { return t.Kind.IsOptional() })
+	if at < 0 {
+		at = len(s.Tasks)
+	}
+	s.Tasks = slices.Insert(s.Tasks, at, tasks...)
 }
 
 // readErrors holds the errors of the clusters that could not be read, by alias.
 type readErrors map[string]error
 
 // connectToReachable connects to both clusters, and returns the errors of those that are unreachable. It fails only if
-// the input lacks a cluster, or a cluster's ID differs from the one in the history.
+// the input is not about these clusters, or a cluster's ID differs from the one in the history.
 func (r *route) connectToReachable(ctx context.Context) (readErrors, error) {
+	if err := r.Session.IncludeClusters(ctx, r.direction()); err != nil {
+		return nil, err
+	}
+	// A cluster that has been left may be gone from a deployment that goes on with a third.
+	hasOther := slices.ContainsFunc(r.Session.EnabledFlows(), r.leadsToThirdCluster)
 	errs := readErrors{}
 	for _, info := range []*plan.Cluster{&r.fromInfo, &r.toInfo} {
 		switch c, err := r.connect(ctx, info); {
-		case c == nil: // the input lacks this cluster
+		case c == nil && !hasOther: // the input lacks this cluster
 			return nil, err
+		case c == nil:
+			errs[info.Alias] = fmt.Errorf("the input no longer has cluster %q; once that is back, add it again", info.Alias)
 		case err != nil:
 			errs[info.Alias] = err
 		default:
@@ -78,6 +96,12 @@ func (r *route) connectToReachable(ctx context.Context) (readErrors, error) {
 		}
 	}
 	return errs, r.checkClusterIDs()
+}
+
+// leadsToThirdCluster reports whether a flow links one of the two clusters to another.
+func (r *route) leadsToThirdCluster(f snapshot.Flow) bool {
+	pair := []string{r.fromInfo.Alias, r.toInfo.Alias}
+	return slices.Contains(pair, f.Source) != slices.Contains(pair, f.Target)
 }
 
 // listGroups returns, sorted, the groups on the source, and also those on the target if each cluster is the other's

@@ -43,6 +43,8 @@ type Move struct {
 	IsRecordedLater bool `json:"recordedLater,omitempty"`
 	// StateFile is the path that was given with --state. It is informational: printed commands suggest it.
 	StateFile string `json:"stateFile,omitempty"`
+	// OtherFlows led from the source to third clusters when the move was checked. They are informational.
+	OtherFlows []OtherFlow `json:"otherFlows,omitempty"`
 	// Streams are the Kafka Streams applications among the groups, as the check found them.
 	Streams []StreamsApplication `json:"streams,omitempty"`
 

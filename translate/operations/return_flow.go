@@ -112,7 +112,13 @@ func returnFlowOf(ctx context.Context, s *session.Session, id mm2.FlowID) (*repa
 			return nil, problem.Usagef("the settings of %s could not be read; pass the configuration of MirrorMaker 2", f.Name())
 		}
 	}
-	snap := &snapshot.Snapshot{Flows: []snapshot.Flow{back, opposite}}
+	flows := modelForFix(s, id, back, opposite)
+	return &repair.ReturnFlow{Flow: flows[0], Opposite: flows[1]}, nil
+}
+
+// modelForFix returns the flows in their order, with what printed commands need to reach the two clusters of id.
+func modelForFix(s *session.Session, id mm2.FlowID, flows ...snapshot.Flow) []*flow.Flow {
+	snap := &snapshot.Snapshot{Flows: flows}
 	stored := cmp.Or(s.StoredSnapshot, &snapshot.Snapshot{MM2Version: s.Request.MM2Version, CollectedSettings: collected.Record()})
 	snap.MM2Version, snap.Clusters, snap.CollectedSettings = stored.MM2Version, stored.Clusters, stored.CollectedSettings
 	if s.IsLive() {
@@ -120,8 +126,7 @@ func returnFlowOf(ctx context.Context, s *session.Session, id mm2.FlowID) (*repa
 			snap.Clusters = append(snap.Clusters, s.AccessTo(alias))
 		}
 	}
-	flows := flow.NewModel(snap).Flows
-	return &repair.ReturnFlow{Flow: flows[0], Opposite: flows[1]}, nil
+	return flow.NewModel(snap).Flows
 }
 
 func hasSettings(f snapshot.Flow) bool { return f.FileConfig.Known() || f.RunningConfig.Known() }

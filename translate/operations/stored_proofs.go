@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"time"
@@ -151,6 +152,14 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 		file.isUnused = !isUsed[file]
 	}
 	return nil
+}
+
+// SavedFlows returns the names of the flows in a state file, sorted. It is nil if the file cannot be read.
+func (p *ProofFile) SavedFlows() []string {
+	if p.refresh() != nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(p.states))
 }
 
 func (e storedEvidence) hasStateOf(f *flow.Flow) bool {

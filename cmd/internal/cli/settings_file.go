@@ -105,8 +105,11 @@ func (o *CommonOptions) noteSettingsBesideInputs() {
 // noteUnknownAliases points out a misspelt alias, which would silently leave groups without a home, or log in with MirrorMaker
 // 2's credentials instead of a client file.
 func (o *CommonOptions) noteUnknownAliases(s *session.Session) {
-	isKnown := map[string]bool{}
-	for _, f := range s.AllFlows() {
+	if s.IsFromSavedDeployment {
+		return // it has only two of the clusters
+	}
+	isKnown, flows := map[string]bool{}, slices.Concat(s.AllFlows(), s.EnabledFlows())
+	for _, f := range flows {
 		isKnown[f.Source], isKnown[f.Target] = true, true
 	}
 	check := func(what string, aliases []string) {
@@ -123,7 +126,7 @@ func (o *CommonOptions) noteUnknownAliases(s *session.Session) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(o.Purposes)) {
 		isNamed := func(f snapshot.Flow) bool { return f.Name() == name }
-		if name != mm2.AllFlows && !slices.ContainsFunc(s.AllFlows(), isNamed) {
+		if name != mm2.AllFlows && !slices.ContainsFunc(flows, isNamed) {
 			o.Streams.Notef("%s declares a purpose for %q, but no such flow is enabled", o.SettingsPath(), name)
 		}
 	}

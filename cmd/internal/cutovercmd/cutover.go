@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
@@ -129,7 +130,8 @@ func (o *cutoverOptions) acceptedIDs() (ids []string, _ error) {
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
 	q = cutover.Request{Store: o.History.Store, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
 		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine, DiagnoseCommand: o.diagnoseCommandLine,
-		Selection: history.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
+		CheckCommand: o.checkCommandLine,
+		Selection:    history.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
 	if q.Accept, err = o.acceptedIDs(); err != nil {
 		return q, err
 	}
@@ -175,6 +177,7 @@ func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (s 
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
 	t.IsFailback = true // groups may have to leave a cluster from which no flow replicates
+	t.AllowsPlannedFlow = !o.SourceLost && !o.Reverse && !o.ReadsFormerSource
 	var lost *saved.Deployment
 	if o.ReadsFormerSource && len(o.Source) == 0 {
 		lost = o.DeploymentOfLastFailover()
@@ -215,10 +218,25 @@ func (o *cutoverOptions) waveCommandLine(w *history.Wave, flags ...string) strin
 
 // runCommandLine returns a command line for cutover run on the same clusters.
 func (o *cutoverOptions) runCommandLine(wave string, flags ...string) string {
-	if o.StateIn != "" && !slices.Contains(flags, "--state") {
+	if o.StateIn != "" && !slices.Contains(flags, "--state") && o.hasStateFor(flags) {
 		flags = append(slices.Clip(flags), "--state", o.StateIn)
 	}
 	return o.commandLine([]string{"run", wave}, flags)
+}
+
+// hasStateFor is false if the flags name a flow of a failover that the given state file lacks.
+func (o *cutoverOptions) hasStateFor(flags []string) bool {
+	at := slices.Index(flags, "--flow")
+	if at < 0 || at+1 == len(flags) || !operations.IsStateFile(o.StateIn) {
+		return true
+	}
+	name, _ := input.ParseFlowFlag(flags[at+1]) // the flags are mm2doctor's own
+	saved, err := operations.ReadStateFile(o.StateIn)
+	return err != nil || saved.Find(name) != nil || saved.Find(mm2.ParseFlowID(name).Reversed().String()) != nil
+}
+
+func (o *cutoverOptions) checkCommandLine(id mm2.FlowID) string {
+	return o.commandLine([]string{"check"}, []string{"--flow", id.FlagValue()})
 }
 
 // statusCommandLine passes the state file on, so that the commands which status prints have it too.

@@ -154,11 +154,14 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	if o.Reverse {
 		o.noteUnknownWave(name)
 	}
-	q, err := o.request(ctx)
+	q, err := o.requestRun(ctx, name, drill)
 	if err != nil {
 		return err
 	}
 	defer q.Session.Close()
+	if name, err = o.waveAlong(name); err != nil {
+		return err
+	}
 	q.Drill = drill
 	if err := o.askForRelease(ctx, q); err != nil {
 		return err
@@ -194,6 +197,13 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	}
 	events.Verdict = o.verdict(wave, err)
 	return runExitError(ctx, wave, err, o.Streams.FirstWriteError())
+}
+
+func (o *cutoverRunOptions) requestRun(ctx context.Context, name string, drill cutover.DrillStep) (cutover.Request, error) {
+	if o.SourceLost && drill == cutover.NoDrill && len(o.Flows) == 0 && !o.Reverse {
+		return o.requestFailover(ctx, name)
+	}
+	return o.request(ctx)
 }
 
 // askForRelease comes before the check of a failover that has only checkpoints, where the release would be an obstacle.

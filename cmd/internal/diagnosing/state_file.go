@@ -22,10 +22,20 @@ func (o *Options) WithStateFile(opts diagnose.Options) diagnose.Options {
 	load := opts.LoadEngineOptions
 	opts.LoadEngineOptions = func() (engine.Options, error) {
 		loaded, err := load()
-		loaded.StateFile = state
+		loaded.StateFile, loaded.SavedFlows = state, o.flowsSavedIn(state)
 		return loaded, err
 	}
 	return opts
+}
+
+// flowsSavedIn returns the flows of a state file that the diagnosis takes as evidence, or nil.
+func (o *Options) flowsSavedIn(path string) []string {
+	for _, file := range o.proofFiles {
+		if file.Path == path {
+			return file.SavedFlows()
+		}
+	}
+	return nil
 }
 
 // AddConfiguredStateFile takes the state file that the settings name as if it were the last argument, except that the

@@ -25,9 +25,10 @@ func (o *Options) WatchedOptions() diagnose.Options {
 	if o.KnownStateFile != "" {
 		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: o.KnownStateFile, Role: operations.KeptState})
 	}
-	opts := o.WithStateFile(o.DiagnoseOptions(finding.Error))
+	opts := o.DiagnoseOptions(finding.Error)
 	opts.ValidateSnapshot = nil // a group that --group names may come and go
 	opts.LoadEngineOptions = o.keepLastValidSettings(opts.LoadEngineOptions)
+	opts = o.WithStateFile(opts) // its flows change while the settings stay
 	if compare := opts.CompareRecords; compare != nil {
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
 			needsComparison := func(g finding.GroupOutcome) bool {

@@ -111,11 +111,12 @@ func (o *Options) NewFollower(ctx context.Context, s *session.Session, c follow.
 	if c.Selection, err = o.planSelection(); err != nil {
 		return nil, "", err
 	}
-	// The follower refuses the state of another flow. But a flow may join the file of the others in its process.
+	// A follower that commits refuses the state of another flow, which may be its own memory under other aliases. But a flow may
+	// join the file of the others in its process. Saving alone does no harm, since the file keeps all flows.
 	name := planner.Flow.String()
 	c.SavedState, c.OppositeState = saved.Pick(name), saved.Find(planner.Flow.Reversed().String())
 	isSaved := func(f snapshot.Flow) bool { return saved.Find(f.Name()) != nil }
-	if c.IsOneOfSeveral && slices.ContainsFunc(s.Request.UnselectedFlows, isSaved) {
+	if c.IsStateOnly || c.IsOneOfSeveral && slices.ContainsFunc(s.Request.UnselectedFlows, isSaved) {
 		c.SavedState = saved.Find(name)
 	}
 	f, err := planner.NewFollower(ctx, c)

@@ -108,7 +108,17 @@ func (o *Options) lostClusterUnknown(saved statefile.Flows) error {
 		}
 		choices = append(choices, fmt.Sprintf("--flow %s if %s is lost", id.FlagValue(), lost))
 	}
-	return problem.Usagef("the state file holds %d flows; add %s", len(saved), strings.Join(choices, ", or "))
+	return problem.Wrap(problem.Usage, &SeveralFlowsError{saved, choices})
+}
+
+// SeveralFlowsError says that a failover could go along any of the flows of the state file.
+type SeveralFlowsError struct {
+	Flows   statefile.Flows
+	choices []string
+}
+
+func (e *SeveralFlowsError) Error() string {
+	return fmt.Sprintf("the state file holds %d flows; add %s", len(e.Flows), strings.Join(e.choices, ", or "))
 }
 
 func (o *Options) readGivenState() (statefile.Flows, error) {

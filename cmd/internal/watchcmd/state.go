@@ -13,11 +13,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
+	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
@@ -38,8 +41,8 @@ type stateKeeper struct {
 }
 
 type stateStatus struct {
-	isFailing bool
-	savedAt   time.Time // the time of its oldest offset; zero if the flow was never saved
+	failure error     // nil if the last round has brought the file up to date
+	savedAt time.Time // the time of its oldest offset; zero if the flow was never saved
 }
 
 func newStateKeeper(o *watchOptions, log *watch.Log) (k *stateKeeper, err error) {
@@ -144,12 +147,12 @@ func (k *stateKeeper) report(flow string, round *follow.Report) {
 	if ageMs := round.StateAge.Milliseconds(); err == nil && ageMs > offsetbounds.FreshStateMs {
 		err = fmt.Errorf("some of its offsets were last confirmed on the source %s ago", finding.FormatAge(ageMs))
 	}
-	status := stateStatus{isFailing: err != nil, savedAt: before.savedAt}
+	status := stateStatus{failure: err, savedAt: before.savedAt}
 	if round.Err == nil {
 		status.savedAt, k.readings[flow] = k.watch.Now().Add(-round.StateAge), round.Reading
 	}
 	delete(k.statuses, "") // a failure from before the flow was found
-	if k.statuses[flow] = status; wasReported && before.isFailing == status.isFailing {
+	if k.statuses[flow] = status; wasReported && (before.failure == nil) == (err == nil) {
 		return
 	}
 	message := k.watch.State + " is kept up to date"
@@ -159,6 +162,48 @@ func (k *stateKeeper) report(flow string, round *follow.Report) {
 	k.log.Write(watch.Event{Time: k.watch.Now(), Kind: "state", Flow: flow, Message: message})
 }
 
+// withFailures returns opts for a diagnosis that is not healthy while the offsets of a readable flow are not saved.
+func (k *stateKeeper) withFailures(opts diagnose.Options) diagnose.Options {
+	addStored := opts.AddStoredProofs
+	opts.AddStoredProofs = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot) error {
+		if err := addStored(ctx, s, snap); err != nil {
+			return err
+		}
+		for _, f := range snap.Flows {
+			isAnswering := func(alias string) bool { return flow.ClusterByAlias(snap, alias).ConnectionFailure == nil }
+			if !isAnswering(f.Source) || !isAnswering(f.Target) { // the diagnosis reports that itself
+				continue
+			}
+			if err := k.failureOf(ctx, f.Name()); err != nil {
+				why := fmt.Sprintf("the offsets of %s are not saved in %s: %s", f.Name(), k.watch.State, finding.MaskURLPasswords(err.Error()))
+				snap.SetUnreadState(&snapshot.UnreadState{Why: why, Exists: true, IsUnsaved: true})
+				break
+			}
+		}
+		return nil
+	}
+	return opts
+}
+
+// failureOf returns why a flow's last round has not saved it, or nil. It first waits for one more round if there was none, or if
+// the last has failed, since a cluster may have returned meanwhile.
+func (k *stateKeeper) failureOf(ctx context.Context, name string) error {
+	last := func() (stateStatus, bool) {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		status, isReported := k.statuses[name]
+		return status, isReported
+	}
+	status, isReported := last()
+	if !isReported || status.failure != nil {
+		ctx, cancel := context.WithTimeout(ctx, diagnosing.MaxRoundWait)
+		defer cancel()
+		k.rounds.Await(ctx, name)
+		status, _ = last()
+	}
+	return status.failure
+}
+
 func (k *stateKeeper) writeMetrics(w io.Writer) {
 	k.mu.Lock()
 	statuses, readings := maps.Clone(k.statuses), maps.Clone(k.readings)
@@ -166,7 +211,7 @@ func (k *stateKeeper) writeMetrics(w io.Writer) {
 	flows := slices.Sorted(maps.Keys(statuses))
 	up := prometheus.Gauge(w, "state_up", "1 if the last round brought the state file up to date.")
 	for _, flow := range flows {
-		up.Add(prometheus.Bool(!statuses[flow].isFailing), flow)
+		up.Add(prometheus.Bool(statuses[flow].failure == nil), flow)
 	}
 	follow.WriteReadingMetrics(w, readings)
 	saved := prometheus.Gauge(w, "state_last_success_timestamp_seconds", "When all offsets in the state file were last up to date.")

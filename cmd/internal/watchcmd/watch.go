@@ -131,7 +131,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		defer unregister()
 		config.RunAlongside, server.WriteOwnMetrics = keeper.run, keeper.writeMetrics
 		o.Followed = keeper.translationsOf
-		config.Diagnose = diagnosing.AwaitingState(o.WatchedOptions(), &keeper.rounds)
+		config.Diagnose = keeper.withFailures(diagnosing.AwaitingState(o.WatchedOptions(), &keeper.rounds))
 	} else {
 		config.Diagnose = o.WatchedOptions()
 	}

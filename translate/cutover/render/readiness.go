@@ -128,6 +128,9 @@ func readinessVerdict(ready *cutover.Readiness) (word string, style term.Style, 
 		}
 		return "READY", term.StyleSuccess, text
 	case cutover.NotReady:
+		if ready.AwaitsFeed() {
+			return "NOT READY", term.StyleError, fmt.Sprintf("%s->%s has yet to take over the feed of %[2]q", ready.From.Alias, ready.To.Alias)
+		}
 		movers := describeMovers(len(ready.Groups), len(ready.Topics))
 		text = fmt.Sprintf("%s to moving %s %s", count(len(ready.Obstacles), "obstacle"), movers, way)
 		return "NOT READY", term.StyleError, text

@@ -117,10 +117,22 @@ func describeFlowTask(t *cutover.Task, o Options) string {
 		}
 		return fmt.Sprintf("The groups are on %q now, but %s is stopped, so %q is not kept up to date as a "+
 			"standby.", t.From, flow, t.To)
+	case history.TaskChangeFeed:
+		return describeMissingFeed(t, o) + " This command shows how to set up " + flow + ":"
+	case history.TaskUnlistCluster:
+		return fmt.Sprintf("Dedicated MirrorMaker 2 does not start while %q is lost and still under clusters. Remove it before "+
+			"you start the other flows.", t.From)
 	case history.TaskIncludeGroups:
 		return fmt.Sprintf("These groups are on %q now, but %s syncs no offsets for them: %s.", t.From, flow, groups)
 	}
 	return ""
+}
+
+func describeMissingFeed(t *cutover.Task, o Options) string {
+	if len(t.Groups) > 0 {
+		return fmt.Sprintf("The groups on %q have no standby: nothing replicates from there to %q.", t.From, t.To)
+	}
+	return fmt.Sprintf("%q does not get the records that are produced to %s on %q.", t.To, o.names(t.Topics), t.From)
 }
 
 // describeOptionalTask describes a task without which a move is finished. It returns "" for any other.

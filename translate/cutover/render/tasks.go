@@ -99,6 +99,8 @@ func summarizeTasks(tasks []cutover.Task, o Options) string {
 		switch t.Kind {
 		case history.TaskExcludeGroups:
 			text = fmt.Sprintf("MirrorMaker 2 can still overwrite the offsets of stopped groups on %q.", t.To)
+		case history.TaskChangeFeed:
+			text = describeMissingFeed(&t, o)
 		case history.TaskIncludeGroups:
 			text = fmt.Sprintf("%s->%s still excludes groups that have returned.", t.From, t.To)
 		}

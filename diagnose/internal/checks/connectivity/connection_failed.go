@@ -186,13 +186,13 @@ func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Fa
 				Source:        f.Source,
 				InputArgs:     repair.MM2DoctorInputArgs(f),
 				FlowFlag:      f.Source + ":" + f.Target,
-				StateFile:     model.StateFile,
+				StateFile:     f.StateFile(),
 				StateSummary:  describeSavedGroups(f),
 				IsPartlyUp:    lost.ConnectionFailure == nil,
 				UsesTranslate: isUnprepared(f),
 				Groups:        model.Snap.Scope.Groups,
 				Topics:        model.Snap.Scope.Topics,
-				NeedsRelease:  model.StateFile == "" && f.NeedsReleaseForCheckpoints(),
+				NeedsRelease:  f.StateFile() == "" && f.NeedsReleaseForCheckpoints(),
 			})
 		}
 	}
@@ -202,7 +202,7 @@ func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Fa
 // isUnprepared reports whether only the checkpoints are left of a one-way flow. cutover is needed where a state file or
 // a history says more, and where groups may live on either cluster.
 func isUnprepared(f *flow.Flow) bool {
-	return f.Src.ConnectionFailure != nil && f.Model.StateFile == "" && f.Moves == nil && !residence.IsTwoWay(f)
+	return f.Src.ConnectionFailure != nil && f.StateFile() == "" && f.Moves == nil && !residence.IsTwoWay(f)
 }
 
 // failoverWithoutFlow returns the failover for a user who specified only the bootstrap servers of two clusters. No flow

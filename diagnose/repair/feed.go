@@ -1,0 +1,214 @@
+package repair
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/shell"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// Feed lets a flow take the place of another one into the same cluster, as new->dr does that of old->dr after a migration. It
+// starts like a return flow, after the records that its target has. But it stays, and so gets the earlier flow's settings.
+type Feed struct {
+	Topics *ReturnFlow
+	// Earlier has fed the target so far. It is nil if the input no longer describes it.
+	Earlier *flow.Flow
+	// Neighbor has the client settings for the source of the new flow. Only a flow that Connect or Strimzi lacks needs it.
+	Neighbor *flow.Flow
+	// TakenOver are the topics that Earlier must no longer write. EndsEarlier is set if it is then left without work.
+	TakenOver   []string
+	EndsEarlier bool
+	// LeftOut are source topics that the target has under another name, and that the new flow must not bring again.
+	LeftOut []string
+	// Lost is the alias of a lost cluster among Listed, which are those under clusters in mm2.properties. It may be empty.
+	Lost   string
+	Listed []string
+}
+
+// NewFeed returns the change by which f follows earlier, which may be nil. opposite is the disabled flow against f.
+func NewFeed(f, opposite, earlier *flow.Flow) *Feed {
+	feed := &Feed{Earlier: earlier}
+	feed.Topics = &ReturnFlow{Flow: f, Opposite: opposite, feed: feed}
+	return feed
+}
+
+// NewFeedFlow completes f, which does not exist yet, with the names under which Feed.Fix deploys it beside the earlier flow.
+func NewFeedFlow(f, earlier snapshot.Flow) snapshot.Flow {
+	name := strings.Trim(notInResourceName.ReplaceAllString(strings.ToLower(f.Source+"-to-"+f.Target), "-"), "-")
+	f = deployedBeside(f, earlier, name, name+"-source")
+	if earlier.Resource == nil && earlier.CheckpointConnector != "" {
+		f.CheckpointConnector = name + "-checkpoint"
+	}
+	if earlier.Resource != nil && slices.Contains(earlier.Resource.Sections, "checkpointConnector") {
+		f.CheckpointConnector = f.Name() + "." + flow.CheckpointConnectorClass
+		f.Resource.Sections = append(f.Resource.Sections, "checkpointConnector", "checkpointConnector.config")
+	}
+	return f
+}
+
+var notInResourceName = lazy.MustCompile(`[^a-z0-9]+`)
+
+// HandOverFix takes the topics from the earlier flow while that still delivers records. Until it has stopped, nobody can
+// tell at which offsets the new flow must start.
+func (d *Feed) HandOverFix() finding.Fix {
+	t := newTrial(d.Earlier, "")
+	t.main.model.followsHistory = true
+	title := fmt.Sprintf("exclude %s from %s", flow.JoinTruncated(d.TakenOver, 3), d.Earlier.Name())
+	return t.render(Fix{
+		Text:  fmt.Sprintf("%q gets no new records in these topics until you have set up %s.", d.Earlier.Target, d.Topics.Flow.Name()),
+		Steps: WaitForNewSettings(titledStep{title, ExcludeTopicsStep(d.Earlier, d.TakenOver)}),
+	})
+}
+
+// Fix returns the steps that end the earlier flow's part, and start the new flow.
+func (d *Feed) Fix() finding.Fix {
+	r := d.Topics
+	steps := r.steps()
+	if r.Flow.RunsOnConnect() {
+		steps = slices.Concat(d.endingSteps(), steps)
+	} else { // one stop of the process serves all edits
+		steps = slices.Insert(steps, slices.IndexFunc(steps, isStep[StartStep]), d.endingSteps()...)
+	}
+	text := fmt.Sprintf("Let %s replicate %s", r.Flow.Name(), flow.JoinTruncated(r.Missing, 3))
+	if len(r.startOffsets()) > 0 {
+		text += fmt.Sprintf(", without the records that %q already has", r.Flow.Target)
+	}
+	fix := r.render(text+". Keep the order of the steps.", steps)
+	if d.EndsEarlier && d.Earlier.RunsOnConnect() {
+		fix.Reminders = append(fix.Reminders, fmt.Sprintf("Remove %s, also from whatever deploys it. If it ran again, %q would get "+
+			"records twice.", d.Earlier.Name(), r.Flow.Target))
+	}
+	return fix
+}
+
+func (d *Feed) endingSteps() (steps []Step) {
+	switch earlier := d.Earlier; {
+	case d.EndsEarlier && earlier.RunsOnConnect():
+		steps = append(steps, stepOnFlow{earlier, StopTasksStep(flow.SourceAndCheckpointConnectors)})
+	case d.EndsEarlier:
+		steps = append(steps, stepOnFlow{earlier, DisableFlowStep()})
+	case len(d.TakenOver) > 0:
+		steps = append(steps, stepOnFlow{earlier, ExcludeTopicsStep(earlier, d.TakenOver)})
+	}
+	if slices.Contains(d.Listed, d.Lost) {
+		steps = append(steps, UnlistClusterStep(PropertiesFilePath(d.Topics.Flow), d.Listed, d.Lost))
+	}
+	return steps
+}
+
+// UnlistClusterStep removes a lost cluster from clusters in mm2.properties. A dedicated MirrorMaker 2 starts a worker on each
+// cluster that gets heartbeats, and exits if one of them cannot start.
+func UnlistClusterStep(file string, listed []string, lost string) ManualStep {
+	return ManualStep{
+		Text:       fmt.Sprintf("remove %s from clusters, or MirrorMaker 2 does not start", lost),
+		File:       file,
+		Properties: finding.NamedValues{{Name: "clusters", Value: strings.Join(without(listed, []string{lost}), ", ")}},
+		Undo:       fmt.Sprintf("add %s again once it is back", lost),
+	}
+}
+
+// keptByFeed are the settings that decide, beside those of a return flow, what a flow does for its target.
+var keptByFeed = []string{
+	mm2.KeyEmitCheckpointsEnabled, mm2.KeyEmitCheckpointsInterval, mm2.KeySyncGroupOffsetsInterval, mm2.KeyGroups,
+	mm2.KeyGroupsExclude, mm2.KeyTasksMax, "consumer." + mm2.KeyIsolation, "source.consumer." + mm2.KeyIsolation, "offset.lag.max",
+	"refresh.topics.interval.seconds", "refresh.groups.interval.seconds", "heartbeats.topic.replication.factor",
+}
+
+// settings returns what mm2.properties sets for the earlier flow, and not for the new one. On Connect, the command that creates
+// the flow copies all settings.
+func (d *Feed) settings() (values finding.NamedValues) {
+	f := d.Topics.Flow
+	if d.Earlier == nil || f.RunsOnConnect() {
+		return nil
+	}
+	for _, key := range slices.Concat(conf.InheritedByReturnFlow, conf.OffInReturnFlow, keptByFeed) {
+		for _, connector := range flow.SourceAndCheckpointConnectors {
+			earlier, isKnown := d.Earlier.Setting(connector, key).Value()
+			if isKnown && !earlier.Default && !earlier.Hidden && earlier.Value != f.Setting(connector, key).OrZero().Value {
+				values = append(values, snapshot.NameValue{Name: key, Value: earlier.Value})
+				break
+			}
+		}
+	}
+	return append(values, d.Topics.inheritedSizeLimits()...)
+}
+
+// clientSettingsProgram is the start of a jq program. It matches the settings with which a connector reaches its source.
+const clientSettingsProgram = `def isOfSource: .key | test("^source[.](cluster[.]|(admin|consumer|producer)[.](bootstrap|security|ssl|sasl))"); `
+
+// sideOfNeighbor returns "source" or "target": what the new flow's source is to the neighbor.
+func (d *Feed) sideOfNeighbor() string {
+	if d.Neighbor.Source == d.Topics.Flow.Source {
+		return "source"
+	}
+	return "target"
+}
+
+// readBoth returns a command that prints a JSON array of what two commands print.
+func readBoth(first, second string) string {
+	return fmt.Sprintf("one=$(%s) &&\n  two=$(%s) &&\n  printf '[%%s,%%s]' \"$one\" \"$two\"", first, second)
+}
+
+// connectorCopy returns the command that creates a connector of the new flow on Connect, as a copy of the earlier flow's.
+func (d *Feed) connectorCopy(class string, own map[string]any) shell.Pipeline {
+	f := d.Topics.Flow
+	own["name"], own[mm2.KeySourceAlias] = f.ConnectorName(class), f.Source
+	program := swapClustersProgram + clientSettingsProgram + fmt.Sprintf(`{name: %s, config: (`+
+		`(.[0] | with_entries(select(isOfSource | not))) + (.[1] | moved("%s.cluster."; "source.cluster.")) + %s)}`,
+		finding.JSONText(own["name"]), d.sideOfNeighbor(), finding.JSONText(own))
+	read := readBoth(CurlCommand(d.Earlier, "", class, "/config"), CurlCommand(d.Neighbor, "", flow.SourceConnectorClass, "/config"))
+	return pipeThroughJQ(read, program, CurlWorkerCommand(f, SendJSONOptions("POST", "@-"), "/connectors"))
+}
+
+// checkpointConnectorSteps create the checkpoint connector on Connect. It comes last, since it has no work until records flow.
+func (d *Feed) checkpointConnectorSteps() []Step {
+	f, class := d.Topics.Flow, flow.CheckpointConnectorClass
+	if f.Resource != nil || isEnabled(f) || f.CheckpointConnector == "" {
+		return nil
+	}
+	name := f.ConnectorName(class)
+	text := fmt.Sprintf("create the connector %s, like %s", name, d.Earlier.ConnectorName(class))
+	if f.Mode == mm2.ModeMSKConnect {
+		return []Step{ManualStep{Text: text + ", but with the source and the topics of " + f.SourceConnector, Undo: "delete the connector"}}
+	}
+	read := CurlWorkerCommand(f, "", "/connectors") + " | jq -rn " + finding.ShellQuote(`input | .[] | select(. == `+finding.JSONText(name)+`)`)
+	return []Step{ManualStep{
+		Text:        text,
+		Program:     unlessDone(read, `[ -z "$now" ]`, name+" exists", d.connectorCopy(class, settingsMap(d.Topics.filterSettings()))),
+		Undo:        "delete the connector",
+		UndoProgram: unlessDone(read, `[ -n "$now" ]`, name+" does not exist", shell.Run(CurlCommand(f, "-X DELETE", class, ""))),
+	}}
+}
+
+// resourceCopy returns a command that prints the resources of the earlier flow and the neighbor, and a jq program that makes
+// the new flow's resource of them. Its workers get their own group and storage topics, and its mirror has no topic.
+func (d *Feed) resourceCopy() (read, program string) {
+	f, quote := d.Topics.Flow, finding.JSONText
+	name := f.StrimziResource().Name
+	read = readBoth(KubectlCommand(d.Earlier, "get", "-o json"), KubectlCommand(d.Neighbor, "get", "-o json"))
+	source := fmt.Sprintf(`.clusters[] | select(.alias == %s)`, quote(f.Source))
+	switch {
+	case !HasV1Layout(d.Neighbor):
+	case d.sideOfNeighbor() == "source":
+		source = fmt.Sprintf(`.mirrors[%d].source`, d.Neighbor.StrimziResource().MirrorIndex)
+	default:
+		source = `.target | del(.groupId, .configStorageTopic, .offsetStorageTopic, .statusStorageTopic)`
+	}
+	program = workerSettingsProgram + clientSettingsProgram + `(.[1].spec | ` + source + ` | .config = ofClients) as $source | .[0] | ` +
+		fmt.Sprintf(`.spec |= (.mirrors = [.mirrors[%d] | .topicsPattern = %s | del(.heartbeatConnector) | `,
+			d.Earlier.StrimziResource().MirrorIndex, quote(noTopic)) +
+		`(.sourceConnector, .checkpointConnector | objects) |= (del(.state, .pause) | .config |= (. // {} | ` +
+		`with_entries(select((isOfSource or .key == "topics") | not))))] | `
+	if HasV1Layout(f) {
+		return read, program + `.mirrors[0].source = $source | .target += ` + quote(workerFields(name)) + `)`
+	}
+	return read, program + fmt.Sprintf(`.clusters = [(.clusters[] | select(.alias == %s) | .config += %s), $source] | `+
+		`.mirrors[0].sourceCluster = %s)`, quote(f.Target), quote(workerSettings(name)), quote(f.Source))
+}

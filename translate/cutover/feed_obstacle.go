@@ -1,0 +1,81 @@
+package cutover
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+)
+
+// feedObstacle says what the new flow would do if it were merely enabled, and has the fix that starts it.
+func (r *route) feedObstacle(c *feedChange, starts feedStarts) Obstacle {
+	id, topics := r.direction(), c.Topics.Missing
+	o := Obstacle{
+		ID:           codes.TopicNotReplicated.String(),
+		Title:        fmt.Sprintf("%q gets no records from %q", id.Target, id.Source),
+		Topics:       topics,
+		Cause:        fmt.Sprintf("%q has had these topics from %s", id.Target, c.earlierID()),
+		IsAcceptable: c.running != nil,
+		setsUpFeed:   true,
+	}
+	var present int64
+	for _, topic := range topics {
+		if _, startsLate := c.Topics.StartOffsets[kafka.TopicPartition{Topic: topic}]; startsLate {
+			present += starts[topic].present
+		}
+	}
+	if present > 0 {
+		o.ID, o.Title = codes.RecordsArriveTwice.String(), fmt.Sprintf("%s would replicate again what %q already has", id, id.Target)
+		o.Cause += ", and a new flow begins at the start of each partition"
+		o.Impact = fmt.Sprintf("Without start offsets, %q gets up to %s a second time.", id.Target,
+			finding.CountWithNoun(int(present), "record"))
+	}
+	switch f := r.forwardFlow(); {
+	case r.mayEarlierDeliver(c):
+		o.Fix = c.HandOverFix()
+		o.Fix.Reminders = append(o.Fix.Reminders, "Run this command again. It then finds the start offsets, and shows the rest.")
+	case f != nil && f.RunsOnConnect() && c.running == nil:
+		o.Fix = textFix("Do not deploy %s with its topics. Remove it from the input, and run this command again. Its fix then "+
+			"creates the flow with start offsets.", id)
+	default:
+		o.Fix = c.Fix()
+		o.Fix.Text += describeStarts(starts, topics, id.Target)
+		o.Fix.Reminders = append(o.Fix.Reminders, r.feedReminders(c)...)
+	}
+	return o
+}
+
+// describeStarts returns sentences to append if a start offset is not proved to be exact, or else "".
+func describeStarts(starts feedStarts, topics []string, target string) (text string) {
+	if names := starts.withQuality(lowerBound, topics); len(names) > 0 {
+		text += fmt.Sprintf(" In %s, it is not certain where the records of %q end, so some may arrive twice.",
+			flow.JoinTruncated(names, 5), target)
+	}
+	if names := starts.withQuality(assumedEnd, topics); len(names) > 0 {
+		text += fmt.Sprintf(" In %s, not all earlier records could be compared, and %q is assumed to have them.",
+			flow.JoinTruncated(names, 5), target)
+	}
+	return text
+}
+
+// feedReminders says what the target's own consumers and the settings file need.
+func (r *route) feedReminders(c *feedChange) (reminders []string) {
+	id, policy := r.direction(), c.Topics.Policy()
+	if !c.isForRecords {
+		return nil
+	}
+	if !r.isDeclaredForRecords(id) && r.isDeclaredForRecords(c.earlierID()) {
+		reminders = append(reminders, fmt.Sprintf("Add `%s: records` under purpose in .mm2doctor.yaml.", id))
+	}
+	if policy.KeepsNames() {
+		return append(reminders, fmt.Sprintf("The consumers on %q need no change.", id.Target))
+	}
+	var names []string
+	for _, topic := range c.Topics.Missing {
+		names = append(names, policy.TargetTopicName(id.Source, topic))
+	}
+	return append(reminders, fmt.Sprintf("On %q, let the consumers also subscribe to the new names of their topics, with "+
+		"auto.offset.reset=earliest: %s. These hold only records that the present topics lack.", id.Target, flow.JoinTruncated(names, 6)))
+}
