@@ -360,7 +360,7 @@ var offsetCodes = []CodeInfo{
 	{
 		Code:     codes.RecordsArriveTwice,
 		Slug:     slugs.RecordsArriveTwice,
-		Slugs:    []Slug{slugs.ConnectorsOverlap},
+		Slugs:    []Slug{slugs.ConnectorsOverlap, slugs.EarlierFeed},
 		Severity: Warning,
 		Stage:    StageReplication,
 		Title:    "The same records reach a cluster by two paths",

@@ -70,6 +70,16 @@ func (s *Session) ListedClusters() (aliases []string) {
 	return aliases
 }
 
+// HasClusterBeside reports whether the input has one of two clusters, and also a third.
+func (s *Session) HasClusterBeside(pair mm2.FlowID) bool {
+	aliases := s.ListedClusters()
+	for _, f := range s.EnabledFlows() {
+		aliases = append(aliases, f.Source, f.Target)
+	}
+	isOfPair := func(alias string) bool { return alias == pair.Source || alias == pair.Target }
+	return slices.ContainsFunc(aliases, isOfPair) && len(slices.DeleteFunc(aliases, isOfPair)) > 0
+}
+
 // IncludeClusters opens those ends of a flow that the configuration defines, although no selected flow has them.
 func (s *Session) IncludeClusters(ctx context.Context, id mm2.FlowID) error {
 	if s.deployment == nil {

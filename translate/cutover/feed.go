@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -145,6 +146,10 @@ func (r *route) isNeededOnSource(ready *Readiness) func(topic string) bool {
 	return func(topic string) bool { return sorted.Contains(needed, topic) }
 }
 
+// connectStorageTopic matches the usual names of a Connect cluster's own topics. The workers on two clusters often use the same
+// ones, and those on the target would take replicated records for their own.
+var connectStorageTopic = lazy.MustCompile(`(connect|mirrormaker2).*[-_.](config|offset|status)(e?s)?$`)
+
 // findTopics sets copies and successors. A flow that is at work already has chosen its topics, and gets only needed ones.
 func (c *feedChange) findTopics(isNeeded func(topic string) bool) {
 	f, policy := c.Topics.Flow, c.Topics.Policy()
@@ -164,7 +169,11 @@ func (c *feedChange) findTopics(isNeeded func(topic string) bool) {
 		if isOfEarlier && isOpen(original) {
 			c.successors = append(c.successors, original)
 		}
-		if (isOfEarlier || policy.KeepsNames()) && sorted.Contains(c.sourceTopics, topic) && isOpen(topic) {
+		switch isOnBoth := (isOfEarlier || policy.KeepsNames()) && sorted.Contains(c.sourceTopics, topic); {
+		case !isOnBoth || !isOpen(topic):
+		case connectStorageTopic.MatchString(topic):
+			c.LeftOut = append(c.LeftOut, topic)
+		default:
 			c.copies = append(c.copies, topic)
 		}
 	}
@@ -200,7 +209,7 @@ func (c *feedChange) addTopics(starts feedStarts) error {
 	for _, topic := range c.copies {
 		start := starts[topic]
 		switch {
-		case keepsNames && !start.hasRecords() && !c.isIncludedInEarlier(topic):
+		case keepsNames && !c.wasFed(topic, start):
 			continue // the target's own topic
 		case !keepsNames && (c.keepsEarlierNames() || start.isComplete):
 			c.LeftOut = append(c.LeftOut, topic)
@@ -222,10 +231,11 @@ func (c *feedChange) addTopics(starts feedStarts) error {
 	return nil
 }
 
-// isIncludedInEarlier disregards topics.exclude, by which the first part of the fix takes topics from the earlier flow.
-func (c *feedChange) isIncludedInEarlier(topic string) bool {
+// wasFed reports whether the earlier flow has replicated a topic. Equal records do not show that alone, since two applications
+// may begin their topics alike. An exclusion by name does not count: the first part of the fix makes that.
+func (c *feedChange) wasFed(topic string, start feedStart) bool {
 	if c.Earlier == nil {
-		return false
+		return start.hasRecords() && c.Topics.Flow.SourceTopicFilterDecision(topic).Passes
 	}
 	decision := c.Earlier.SourceTopicFilterDecision(topic)
 	return decision.Passes || decision.Excluded && decision.Pattern == repair.LiteralPattern(topic)
@@ -235,7 +245,7 @@ func (c *feedChange) planEndOfEarlier(keepsNames bool) {
 	if keepsNames {
 		c.TakenOver = filter(c.Topics.Missing, c.Earlier.IsReplicatedTopic)
 	}
-	hasOtherWork := slices.ContainsFunc(without(c.targetTopics, c.Topics.Missing), c.Earlier.IsReplicatedTopic)
+	hasOtherWork := slices.ContainsFunc(without(c.targetTopics, sorted.Set(slices.Concat(c.Topics.Missing, c.LeftOut))), c.Earlier.IsReplicatedTopic)
 	c.EndsEarlier = c.isSourceLost || keepsNames && !hasOtherWork
 }
 

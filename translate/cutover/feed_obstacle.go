@@ -63,8 +63,12 @@ func describeStarts(starts feedStarts, topics []string, target string) (text str
 // feedReminders says what the target's own consumers and the settings file need.
 func (r *route) feedReminders(c *feedChange) (reminders []string) {
 	id, policy := r.direction(), c.Topics.Policy()
-	if !c.isForRecords {
+	if !c.isForRecords && len(c.Topics.StartOffsets) == 0 {
 		return nil
+	}
+	if !c.isForRecords {
+		return []string{fmt.Sprintf("A group gets no checkpoint until it has passed the start offsets. This command names any "+
+			"group that lags so far, with its fix: %s", r.DiagnoseCommand("--flow", id.FlagValue()))}
 	}
 	if !r.isDeclaredForRecords(id) && r.isDeclaredForRecords(c.earlierID()) {
 		reminders = append(reminders, fmt.Sprintf("Add `%s: records` under purpose in .mm2doctor.yaml.", id))

@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -81,7 +80,7 @@ func (r *route) connectToReachable(ctx context.Context) (readErrors, error) {
 		return nil, err
 	}
 	// A cluster that has been left may be gone from a deployment that goes on with a third.
-	hasOther := slices.ContainsFunc(r.Session.EnabledFlows(), r.leadsToThirdCluster)
+	hasOther := r.Session.HasClusterBeside(r.direction())
 	errs := readErrors{}
 	for _, info := range []*plan.Cluster{&r.fromInfo, &r.toInfo} {
 		switch c, err := r.connect(ctx, info); {
@@ -96,12 +95,6 @@ func (r *route) connectToReachable(ctx context.Context) (readErrors, error) {
 		}
 	}
 	return errs, r.checkClusterIDs()
-}
-
-// leadsToThirdCluster reports whether a flow links one of the two clusters to another.
-func (r *route) leadsToThirdCluster(f snapshot.Flow) bool {
-	pair := []string{r.fromInfo.Alias, r.toInfo.Alias}
-	return slices.Contains(pair, f.Source) != slices.Contains(pair, f.Target)
 }
 
 // listGroups returns, sorted, the groups on the source, and also those on the target if each cluster is the other's

@@ -47,6 +47,8 @@ func (o *CommonOptions) ConnectAfterDisaster(ctx context.Context, d *saved.Deplo
 	case err == nil && s.HasCluster(d.Source.Alias) && s.HasCluster(d.Target.Alias):
 		s.AddSaved(d)
 		return s, nil
+	case err == nil && o.ReadsFormerSource && s.HasClusterBeside(mm2.FlowID{Source: d.Source.Alias, Target: d.Target.Alias}):
+		return s, nil // the saved settings lack the third cluster, which may need a new flow
 	case err == nil && len(s.Flows()) == 0 && s.IsLive():
 		s.Close()
 		o.Streams.Notef("the configuration has no enabled flow, so %s", instead)

@@ -129,6 +129,7 @@ const (
 	UnseenOppositeFlow            Slug = "unseen-opposite-flow"
 	RecordsArriveTwice            Slug = "records-arrive-twice"
 	ConnectorsOverlap             Slug = "connectors-overlap"
+	EarlierFeed                   Slug = "earlier-feed"
 	AliasLoop                     Slug = "alias-loop"
 	NoKnownCause                  Slug = "no-known-cause"
 )

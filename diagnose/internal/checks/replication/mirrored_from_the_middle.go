@@ -49,6 +49,9 @@ func findLateStart(row flow.GroupPartition) check.Problem {
 	if !isLatest && (row.SourceConnector().UsesReadCommitted() || isSourceCompacted(row).ValueOr(true)) {
 		return nil
 	}
+	if !isLatest && continuesEarlierFeed(row.Flow, row.Topic) {
+		return nil
+	}
 	return lateStart{row: row, first: first, logStart: logStart, offsetReset: setting, isDueToSetting: isLatest}
 }
 

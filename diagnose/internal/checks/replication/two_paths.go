@@ -72,7 +72,7 @@ func listDetours(f *flow.Flow) (found []detour) {
 			found = append(found, detour{onSource, t.Name, shortest[origin].name})
 		}
 	}
-	return found
+	return slices.DeleteFunc(found, func(d detour) bool { return beginsAfterShorterName(f, d) })
 }
 
 // knownAliases returns the clusters of the input, and those whose checkpoints reach the target. Any other prefix may be
