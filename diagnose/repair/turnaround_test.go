@@ -73,7 +73,7 @@ func TestPermissionsNoteHoldsInBothDirections(t *testing.T) {
 		change.Flow:     "read these topics on a, and to write them on b",
 		change.Opposite: "read these topics on b, and to write them on a",
 	} {
-		if got := returnFlowPermissionsNote(f); !strings.Contains(got, want) {
+		if got := (&ReturnFlow{Flow: f}).permissionsNote(); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", f.Name(), got)
 		}
 	}

@@ -67,8 +67,7 @@ func (r *route) feedReminders(c *feedChange) (reminders []string) {
 		return nil
 	}
 	if !c.isForRecords {
-		return []string{fmt.Sprintf("A group gets no checkpoint until it has passed the start offsets. This command names any "+
-			"group that lags so far, with its fix: %s", r.DiagnoseCommand("--flow", id.FlagValue()))}
+		return []string{"Run mm2doctor diagnose. A group that has not reached the start offsets gets no checkpoint, and it shows the fix."}
 	}
 	if !r.isDeclaredForRecords(id) && r.isDeclaredForRecords(c.earlierID()) {
 		reminders = append(reminders, fmt.Sprintf("Add `%s: records` under purpose in .mm2doctor.yaml.", id))
