@@ -16,6 +16,7 @@ const (
 	SharedTopics       = "shared-topics"
 	UnreplicatedTopics = "unreplicated-topics"
 	MissingTopics      = "missing-topics"
+	MixedTopics        = "mixed-topics"
 	LostOffsets        = "lost-offsets"
 	MissingRecords     = "missing-records"
 	SuspectRecords     = "suspect-records"
@@ -45,7 +46,7 @@ var namedObstacles = []string{
 	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
 	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
 	SyncTowardsHome, TestOutput, AcceptAlreadyMoved, AcceptRealMove, AcceptWasDrill,
-	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay,
+	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay, MixedTopics,
 }
 
 // formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in

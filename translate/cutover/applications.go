@@ -28,15 +28,15 @@ func (r *route) checkApplications(
 	ready.Streams = streamsApplications(ready.plan, view, r.history.CameByFailover)
 	ready.note(externalOffsetsNotes(ready.Groups, view.inventory.Uncommitted)...)
 	ready.note(pipelineNotes(view.inventory, moving)...)
-	if r.isSourceLost() { // no producer can stay, and no other group is worse off for this move
-		return obstacles, nil
+	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
+	if r.isSourceLost() { // no producer can stay, and no group on the source is worse off for this move
+		return append(obstacles, unsubscribed...), err
 	}
 
 	if r.isActiveActive() && !ready.IsConsumersOnly && len(ready.Groups) > 0 {
 		ready.note("Records are replicated in both directions, so the producers need not move. " +
 			"To leave them running, add --consumers-only.")
 	}
-	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
 	shared := sharedTopicsObstacle(view.sharedWithOthers(moving, r.isUnaffected), ready, r.history.HasWritten(r.wave))
 	return slices.Concat(obstacles, shared, unsubscribed), err
 }
@@ -100,7 +100,7 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 // target would miss what is produced to "orders".
 func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
 	ahead := r.history.GroupsAheadOf(r.fromInfo.Alias, topics...)
-	if len(ahead) == 0 {
+	if len(ahead) == 0 || r.Drill != NoDrill {
 		return nil, nil
 	}
 	live, err := r.to.groups(ctx, ahead)

@@ -79,6 +79,7 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	if err != nil {
 		return nil, err
 	}
+	r.recallChainedTopics(view)
 	isNothingKnown := r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0
 	if isNothingKnown {
 		ready.Notes = nil // the plan has them, and says where offsets could come from
@@ -90,6 +91,9 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 		return nil, err
 	}
 	if err := r.addLackingTopics(ctx, ready, view); err != nil {
+		return nil, err
+	}
+	if err := r.narrowToMovingParts(ctx, ready, view); err != nil {
 		return nil, err
 	}
 	if !ready.IsConsumersOnly {
@@ -135,6 +139,10 @@ func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *so
 		return nil, err
 	}
 	ready.usesReturnFlow = usesReturnFlow
+	mixed, err := r.mixedTopicsObstacle(ctx, ready.Topics)
+	if err != nil || len(mixed) > 0 && !r.isAccepted(MixedTopics) { // no return flow is offered before that is settled
+		return mixed, err
+	}
 	loops, err := r.loopObstacles(ctx)
 	if err != nil {
 		return nil, err
@@ -155,7 +163,7 @@ func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *so
 	if err != nil {
 		return nil, err
 	}
-	obstacles := slices.Concat(r.unappliedSpecObstacles(), loops, withoutIDsOf(loops, diagnosed))
+	obstacles := slices.Concat(mixed, r.unappliedSpecObstacles(), loops, withoutIDsOf(loops, diagnosed))
 
 	// Make no plan while the return flow is down: the plan's obstacles would only be consequences of that.
 	connectorDown := codes.SourceConnectorNotWorking.String()
@@ -176,7 +184,7 @@ func (r *route) checkPlan(ctx context.Context, ready *Readiness, obstacles []Obs
 		// The operator has switched off the sync for these groups, as the fix of MM2D-710 says.
 		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.IsFailoverOnly })
 	}
-	obstacles = append(obstacles, r.addPlan(ctx, ready)...)
+	obstacles = append(slices.DeleteFunc(obstacles, r.isCausedByOtherParts), r.addPlan(ctx, ready)...)
 
 	if ready.usesReturnFlow && !r.isActiveActive() {
 		return r.withReturnLag(ctx, obstacles, ready.plan)

@@ -48,6 +48,9 @@ type Event struct {
 	// IsOfEarlierRun comes with EventWritten if a drill is continued. This run has neither written nor verified the offsets.
 	IsOfEarlierRun bool `json:"ofEarlierRun,omitempty"`
 
+	// Staying comes with EventWritten in a way back. It says what other parts of the groups must go on consuming on the source.
+	Staying []Subscription `json:"staying,omitempty"`
+
 	Streams     []history.StreamsApplication `json:"streams,omitempty"`     // of EventQuiet
 	Precautions *Precautions                 `json:"precautions,omitempty"` // of EventQuiet in a failover
 	// Reminder comes with EventWritten in a failover, for an operator who has not seen Precautions in this run.

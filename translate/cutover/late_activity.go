@@ -40,7 +40,8 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 	}
 
 	r.recordIncident(history.LateConsumers, slices.DeleteFunc(groups, func(id string) bool {
-		return r.history.Location(id) != r.toInfo.Alias // a later move has taken it back
+		isTakenBack := r.history.Location(id) != r.toInfo.Alias
+		return isTakenBack || r.runsOnlyOtherParts(r.fromInfo.Alias, id, a.groups[id].SubscribedTopics)
 	}), "")
 	r.recordIncident(history.LateRecords, a.grownTopics(sourceEnds(r.move.Topics)), "")
 }

@@ -3,10 +3,14 @@ package cutover
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -69,7 +73,11 @@ func (r *route) observeSource(ctx context.Context, groups, topics []string, prev
 	if r.isSourceLost() {
 		return clusterActivity{}, nil
 	}
-	return r.from.observe(ctx, groups, topics, previous)
+	a, err := r.from.observe(ctx, groups, topics, previous)
+	for id, g := range a.groups { // MirrorMaker 2 syncs the other parts' offsets as soon as the group is empty
+		maps.DeleteFunc(g.Offsets, func(tp kafka.TopicPartition, _ apply.LiveOffset) bool { return r.leavesOut(id, tp.Topic) })
+	}
+	return a, err
 }
 
 // watchedTopics returns the source topics of the move. In a failback, it adds the topics of the
@@ -82,7 +90,7 @@ func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 	}
 
 	earlier, _ := history.TopicNames(r.previous.Topics)
-	earlier = without(earlier, topics)
+	earlier = slices.DeleteFunc(without(earlier, topics), r.isOfThirdCluster)
 	if len(earlier) == 0 {
 		return topics, nil
 	}

@@ -21,6 +21,8 @@ type pair struct {
 	// showsHomes is set if the groups were read to find their homes. Otherwise a group without a recorded move is
 	// assumed to run on the source.
 	showsHomes bool
+
+	third *thirdClusters // nil until route.third is called
 }
 
 // readPair reads the flows between the clusters into r.pair. It reads all groups too if their homes may matter: in a

@@ -23,6 +23,9 @@ func (s sightings) place(h *history.History, group string) residence.Placement {
 			other.SinceMove = there.authorsSinceDeparture(h, last, group)
 		}
 	}
+	if there.isOfOtherParts != nil && there.isOfOtherParts(group, there.groups[group].SubscribedTopics) {
+		other = residence.Sighting{IsRead: there.isRead()}
+	}
 	return residence.Place(expected, other)
 }
 
@@ -68,6 +71,9 @@ func (s *sighting) compareWithArrival(
 	}
 
 	for _, topic := range e.Group(group).MissingTopics {
+		if h.ProducersOf(topic).Cluster == e.From.Alias { // the move of its producers checks the group
+			continue
+		}
 		lacksOffsets = lacksOffsets || sorted.Contains(s.topics, topic) && !sorted.Contains(live.CommittedTopics(), topic)
 	}
 	return advancedBy, lacksOffsets

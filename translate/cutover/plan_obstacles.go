@@ -119,7 +119,7 @@ func caveatNotes(p *plan.Plan) (notes []string) {
 			}
 			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges,
-			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatFormerTopics:
+			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatFormerTopics, plan.CaveatKeptTopics:
 			notes = append(notes, c.Text()+lackingOptionsNote(c.Options))
 		}
 	}
@@ -147,4 +147,17 @@ func findCaveat(p *plan.Plan, kind plan.CaveatKind) *plan.Caveat {
 		}
 	}
 	return nil
+}
+
+// topicsOfCaveat returns, by group, the topics that the plan's caveats of a kind name.
+func topicsOfCaveat(p *plan.Plan, kind plan.CaveatKind) map[string][]string {
+	topics := map[string][]string{}
+	for _, c := range p.Caveats {
+		for _, s := range c.Subjects {
+			if c.Kind == kind {
+				topics[s.Group] = append(topics[s.Group], s.Topic)
+			}
+		}
+	}
+	return topics
 }

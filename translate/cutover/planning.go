@@ -51,6 +51,7 @@ func (r *route) plan(ctx context.Context, set history.Set, purpose planPurpose) 
 	if err != nil {
 		return nil, err
 	}
+	r.rememberKeptTopics(p)
 	for g, row := range p.Rows() {
 		if row.HasStaleEpoch {
 			r.staleEpochs[planner.CommittedEpochOf(g.Group, row)] = true
@@ -66,6 +67,10 @@ func (r *route) moveOf(groups []string) *planner.Move {
 		Subscriptions:        r.sourceTopics,
 		Stays:                r.history.StaysOn(r.toInfo.Alias, groups),
 		StaleEpochs:          r.staleEpochs,
+		EarlierFlows:         history.FlowsOf(r.waves),
+		Parts:                r.third().parts,
+		KeptTopics:           r.third().keptTopics,
+		LeavesOut:            r.leavesOut,
 		IsTwoWay:             r.pair.isTwoWay,
 		IsConsumersOnly:      r.wave.IsConsumersOnly,
 		StartsAtEnd:          r.isAccepted(AcceptStartAtEnd),
@@ -146,7 +151,8 @@ func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
 	}
 	ready.Offsets = totalOffsets(ready.plan)
 	ready.LastLag = lastKnownLag(ready.plan)
-	if topics := topicsToRead(ready.plan); history.RenamesTopics(topicMoves(ready.plan)) {
+	hasOtherParts := findCaveat(ready.plan, plan.CaveatKeptTopics) != nil || len(ready.Staying) > 0
+	if topics := topicsToRead(ready.plan); hasOtherParts || history.RenamesTopics(topicMoves(ready.plan)) {
 		ready.Subscriptions = subscriptionsOf(ready.Groups, func(id string) []string { return topics[id] })
 	}
 	return obstacles
@@ -156,7 +162,7 @@ func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
 // obstacle for the topics that producers will not find on the target.
 func (r *route) obstaclesOfPlan(ctx context.Context, p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	obstacles, notes = planObstacles(p)
-	return append(r.withOverwriteFix(ctx, obstacles), r.missingTopicsObstacle(ctx, p)...), notes
+	return append(r.withOverwriteFix(ctx, obstacles), r.missingTopicsObstacle(ctx, p)...), append(notes, r.laterTopicsNotes(p)...)
 }
 
 // topicMoves returns the plan's topics that have a target topic.

@@ -29,29 +29,38 @@ var copiedSettings = []string{
 
 // missingTopicsOf returns, by group, the topics that producers would write on the target, and that do not exist there.
 func missingTopicsOf(p *plan.Plan) map[string][]string {
-	missing := map[string][]string{}
-	for _, c := range p.Caveats {
-		for _, s := range c.Subjects {
-			if c.Kind == plan.CaveatMissingProducerTopics {
-				missing[s.Group] = append(missing[s.Group], s.Topic)
-			}
-		}
+	return topicsOfCaveat(p, plan.CaveatMissingProducerTopics)
+}
+
+// missingConsumedTopics returns the topics of missingTopicsOf whose producers move, and those whose producers stay.
+func (r *route) missingConsumedTopics(p *plan.Plan) (moving, staying []string) {
+	topics := sorted.Set(slices.Concat(slices.Collect(maps.Values(missingTopicsOf(p)))...))
+	staying = filter(topics, func(topic string) bool { return r.roleOf(topic) == history.ProducersStay })
+	return without(topics, staying), staying
+}
+
+// laterTopicsNotes returns a note on the topics that the target needs only once the producers follow their consumers.
+func (r *route) laterTopicsNotes(p *plan.Plan) []string {
+	_, staying := r.missingConsumedTopics(p)
+	if len(staying) == 0 {
+		return nil
 	}
-	return missing
+	return []string{fmt.Sprintf("%q lacks %s, which the producers would write if they follow later. "+
+		"If they may, create that now, so that the groups get an offset there.", r.toInfo.Alias, flow.JoinTruncated(staying, 5))}
 }
 
 // missingTopicsObstacle returns an obstacle (a reason not to move yet) for the topics that producers will not find on
 // the target. For example, MirrorMaker 2 creates "a.orders" there, but the producers will write to "orders". A broker
 // accepts no committed offset for a topic that does not exist.
 func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obstacle {
-	missing := missingTopicsOf(p)
-	consumed, unconsumed := slices.Concat(slices.Collect(maps.Values(missing))...), r.missingUnconsumedTopics(ctx, p)
+	consumed, _ := r.missingConsumedTopics(p)
+	unconsumed := r.missingUnconsumedTopics(ctx, p)
 	topics := sorted.Set(slices.Concat(consumed, unconsumed))
 	if len(topics) == 0 {
 		return nil
 	}
 	var impacts []string
-	if len(consumed) > 0 {
+	if len(consumed) > 0 || slices.ContainsFunc(unconsumed, r.hasGroupsAhead) {
 		impacts = append(impacts, "A group with auto.offset.reset=latest skips the records that reach these topics before the "+
 			"group starts.")
 	}
@@ -60,6 +69,9 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 	}
 	commands := r.createTopicCommands(ctx, p, topics)
 	fix := textFix("Create these topics before you run the cutover.")
+	if slices.ContainsFunc(topics, r.hasGroupsAhead) {
+		fix.Text += " Then restart the groups that have moved earlier, so that they find the topics while those are empty."
+	}
 	fix.Steps = []finding.FixStep{{Text: "create the topics", Command: strings.Join(commands, " &&\n")}}
 	return []Obstacle{{
 		ID:     MissingTopics,
@@ -75,7 +87,8 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 }
 
 // missingUnconsumedTopics returns the plan's topics that no group in it consumes, and that their producers would not
-// find on the target. They need no offset, so it is enough if the brokers create them on demand.
+// find on the target. They need no offset, so it is enough if the brokers create them on demand, unless
+// groups that have moved earlier wait for them.
 func (r *route) missingUnconsumedTopics(ctx context.Context, p *plan.Plan) (missing []string) {
 	topics := r.unconsumedProducerTopics(p)
 	if len(topics) == 0 {
@@ -91,9 +104,14 @@ func (r *route) missingUnconsumedTopics(ctx context.Context, p *plan.Plan) (miss
 		}
 	}
 	if len(missing) > 0 && r.to.createsTopicsOnDemand(ctx) {
-		return nil
+		return filter(missing, r.hasGroupsAhead)
 	}
 	return missing
+}
+
+// hasGroupsAhead reports whether consumers of a topic have moved to the target before its producers.
+func (r *route) hasGroupsAhead(topic string) bool {
+	return len(r.history.GroupsAheadOf(r.fromInfo.Alias, topic)) > 0
 }
 
 // unconsumedProducerTopics returns the plan's topics without a group whose producers move, and that MirrorMaker 2

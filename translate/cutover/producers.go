@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -14,7 +13,7 @@ import (
 // roleOf says what the move does with the producers of a source topic.
 func (r *route) roleOf(topic string) history.ProducerRole {
 	switch {
-	case r.isSourceLost():
+	case r.isSourceLost() && !r.isOfThirdCluster(topic):
 		return history.ProducersMove
 	case r.isFilledFromTarget(topic):
 		return history.ProducersOnTarget
@@ -45,17 +44,10 @@ func (r *route) isFilledFromTarget(topic string) bool {
 	return comesIn && !goesOut && isProducedOnTarget
 }
 
-// isFilledFromElsewhere reports whether a source topic is internal, or is replicated from a third cluster.
+// isFilledFromElsewhere reports whether a source topic is internal, or belongs to a third cluster.
 func (r *route) isFilledFromElsewhere(topic string) bool {
 	own := r.forwardFlow()
-	if own == nil {
-		return false
-	}
-	fills := func(f snapshot.Flow) bool {
-		_, isReplica := own.EffectiveReplicationPolicy().OriginOn(f.Source, topic)
-		return isReplica && f.Target == own.Source && f.Source != own.Target
-	}
-	return own.IsKafkaOrMM2InternalTopic(topic) || slices.ContainsFunc(r.Session.AllFlows(), fills)
+	return own != nil && own.IsKafkaOrMM2InternalTopic(topic) || r.isOfThirdCluster(topic)
 }
 
 // movingTopics returns those of the source topics whose producers move.

@@ -47,10 +47,12 @@ type Readiness struct {
 	// them.
 	UnconsumedTopics []string `json:"unconsumedTopics,omitempty"`
 	// Subscriptions says what the groups must consume on the target, if topics have other names there.
-	Subscriptions []Subscription        `json:"subscriptions,omitempty"`
-	Offsets       *history.Offsets      `json:"offsets,omitempty"`  // of a plan made now
-	Failover      *FailoverCost         `json:"failover,omitempty"` // nil unless the flow was diagnosed
-	LastLag       *history.LastKnownLag `json:"lastKnownLag,omitempty"`
+	Subscriptions []Subscription `json:"subscriptions,omitempty"`
+	// Staying says what the groups must still consume on the source, for the third clusters from which they have come too.
+	Staying  []Subscription        `json:"staying,omitempty"`
+	Offsets  *history.Offsets      `json:"offsets,omitempty"`  // of a plan made now
+	Failover *FailoverCost         `json:"failover,omitempty"` // nil unless the flow was diagnosed
+	LastLag  *history.LastKnownLag `json:"lastKnownLag,omitempty"`
 	// MissingACLs are the permissions that the applications have on the source, and lack on the target.
 	MissingACLs      access.Gaps `json:"missingAcls,omitempty"`
 	HasUncheckedACLs bool        `json:"uncheckedAcls,omitempty"` // a note says which

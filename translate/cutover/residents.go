@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -19,7 +20,11 @@ func (r *route) isResident(group string) bool {
 	if f == nil {
 		return r.pair.runsOnBothByDesign(group)
 	}
-	return r.pair.showsHomes && residence.IsResident(f, group, r.isSourceLost())
+	if !r.pair.showsHomes || !residence.IsResident(f, group, r.isSourceLost()) {
+		return false
+	}
+	isAssignedThere := residence.Of(f, group).Assigned.Home.Includes(residence.OnTarget)
+	return isAssignedThere || !r.runsOnlyOtherParts(f.Target, group, flow.LookupGroup(f.Dst, group).OrZero().Subscriptions)
 }
 
 // mayLeaveOutResidents reports whether the move chooses its groups without --group, and has a flow in its direction
@@ -78,7 +83,7 @@ func (r *route) addSurvivors(view *sourceView) {
 	if !r.mayLeaveOutResidents() {
 		return
 	}
-	for _, id := range planner.Survivors(r.forwardFlow()) {
+	for _, id := range filter(planner.Survivors(r.forwardFlow()), r.isResident) {
 		view.topicsOf[id] = []string{}
 	}
 }

@@ -25,7 +25,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if r.previous == nil || r.isSourceLost() {
 		return nil, false, nil
 	}
-	ends, _, err := r.from.logEnds(ctx, r.outgoingTopics(topics))
+	ends, _, err := r.from.logEnds(ctx, r.returningTopics(topics))
 	if err != nil {
 		return nil, false, err
 	}

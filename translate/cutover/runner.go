@@ -126,7 +126,8 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 			return err
 		}
 	}
-	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets, Reminder: r.recallPrecautions()})
+	staying := r.stayingSubscriptions(r.move.GroupIDs())
+	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets, Reminder: r.recallPrecautions(), Staying: staying})
 	if r.move.IsFailover() { // the source may return at any moment
 		r.reportRemaining(waiting)
 	}

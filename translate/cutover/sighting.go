@@ -21,6 +21,8 @@ type sighting struct {
 	betweenLooks map[string][]committer.Author
 	// isSyncedTo is set if MirrorMaker 2 may commit group offsets on this cluster.
 	isSyncedTo bool
+	// isOfOtherParts, unless nil, reports whether a group's consumers on this cluster are those of third clusters.
+	isOfOtherParts func(group string, subscribed []string) bool
 }
 
 func (s *sighting) isRead() bool { return s.groups != nil }
@@ -97,10 +99,14 @@ func (s sightings) other(alias string) *sighting {
 // newSightings returns an empty sighting of each cluster.
 func (r *route) newSightings(flows history.FlowsBySource) sightings {
 	from, to := r.fromInfo.Alias, r.toInfo.Alias
-	return sightings{
+	seen := sightings{
 		from: {isSyncedTo: history.MaySyncOffsets(flows[to])},
 		to:   {isSyncedTo: history.MaySyncOffsets(flows[from])},
 	}
+	for alias, s := range seen {
+		s.isOfOtherParts = func(group string, subscribed []string) bool { return r.runsOnlyOtherParts(alias, group, subscribed) }
+	}
+	return seen
 }
 
 // lookAtClusters reads the groups into seen from each connected cluster, and returns the errors by alias. If a group

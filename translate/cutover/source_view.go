@@ -55,6 +55,13 @@ func (v *sourceView) addOutputs(pipelines []saved.Pipeline) {
 	}
 }
 
+// addTopics adds topics that a group consumes, and the group if the view lacks it.
+func (v *sourceView) addTopics(group string, topics []string) {
+	v.topicsOf[group] = sorted.Set(slices.Concat(v.topicsOf[group], topics))
+	v.inventory.Consumed[group] = sorted.Set(slices.Concat(v.inventory.Consumed[group], topics))
+	v.topics = sorted.Set(append(v.topics, topics...))
+}
+
 // usedBy returns the topics that a group reads or writes.
 func (v *sourceView) usedBy(group string) []string {
 	return slices.Concat(v.topicsOf[group], v.outputs[group])

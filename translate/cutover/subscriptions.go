@@ -17,6 +17,9 @@ type Subscription = history.Set
 // topics that do not exist there yet.
 func topicsToRead(p *plan.Plan) map[string][]string {
 	topics := missingTopicsOf(p)
+	for id, kept := range topicsOfCaveat(p, plan.CaveatKeptTopics) {
+		topics[id] = append(topics[id], kept...)
+	}
 	for g, row := range p.Rows() {
 		if list := topics[g.Group]; len(list) == 0 || list[len(list)-1] != row.TargetTopic {
 			topics[g.Group] = append(list, row.TargetTopic)
@@ -51,9 +54,12 @@ func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out
 	return out
 }
 
-// Subscriptions returns what the move's groups must consume on the target, or nil if all topics keep their names.
-func Subscriptions(m *history.Move) []Subscription {
-	if !history.RenamesTopics(m.Topics) && len(m.Topics) > 0 {
+// Subscriptions returns what the move's groups must consume on the target, or nil if that is what they consumed on the source.
+// It is not if some of their topics stay there.
+func Subscriptions(m *history.Move, staying ...Subscription) []Subscription {
+	keepsTopics := func(g history.GroupMove) bool { return len(m.OwnTopicsOf(g.ID)) < len(g.Topics) }
+	differs := history.RenamesTopics(m.Topics) || len(staying) > 0 || slices.ContainsFunc(m.Groups, keepsTopics)
+	if !differs && len(m.Topics) > 0 {
 		return nil
 	}
 	return subscriptionsOf(m.GroupIDs(), func(id string) []string {

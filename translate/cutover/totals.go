@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -15,6 +16,7 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 	var assumptions proof.Assumptions
 	var unrecorded int64
 	for _, g := range groups {
+		sum.DroppedTopics = append(sum.DroppedTopics, g.DroppedTopics...)
 		for i := range g.Rows {
 			r := &g.Rows[i]
 			if !r.HasAcceptedOffset() {
@@ -53,6 +55,8 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 		}
 	}
 
+	sum.DroppedTopics = sorted.Set(sum.DroppedTopics)
+	sum.IsSkippedUnknown = sum.IsSkippedUnknown || len(sum.DroppedTopics) > 0
 	sum.Assumptions, sum.SkipConditions = plan.FormatAssumptions(assumptions), plan.SkipConditions(assumptions)
 	if isMadeWithoutSource(p) && sum.Unchanged == 0 {
 		sum.MaxUnrecordedDuplicates = &unrecorded

@@ -34,6 +34,8 @@ type Offsets struct {
 	SkipConditions []string             `json:"-"`
 	// Passed has the part of the skipped records that a failover has left behind. The stored plan keeps it.
 	Passed plan.LeftBehindTotals `json:"-"`
+	// DroppedTopics are read on the source, and have no counterpart on the target. Only IsSkippedUnknown is stored of them.
+	DroppedTopics []string `json:"-"`
 	// PossibleRepeats is the part of MaxDuplicates that exact offsets cause only if records were replicated twice. It is not stored.
 	PossibleRepeats int64 `json:"-"`
 	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.

@@ -32,6 +32,7 @@ const (
 	CaveatExcludedTopics        CaveatKind = "excluded-topics"
 	CaveatUncommittedPartitions CaveatKind = "uncommitted-partitions"
 	CaveatFormerTopics          CaveatKind = "former-topics"           // a group has offsets in them only on the target
+	CaveatKeptTopics            CaveatKind = "kept-topics"             // a group already reads them on the target, for a third cluster
 	CaveatProducerTopics        CaveatKind = "producer-topics"         // they exist on the target, and groups get no offset in them
 	CaveatMissingProducerTopics CaveatKind = "missing-producer-topics" // they do not exist on the target yet
 	CaveatTopicsWithoutOffsets  CaveatKind = "topics-without-offsets"  // the source is lost, and no group has a checkpoint in them

@@ -152,6 +152,8 @@ type Group struct {
 	// Shortfalls are what the group would not get on the target, whatever its offsets. Plans of earlier releases lack them.
 	Shortfalls Shortfalls `json:"shortfalls,omitempty"`
 	Rows       []Row      `json:"partitions"` // by topic, partition
+	// DroppedTopics is set in a move. The group reads them on the source, and gets no offset for them.
+	DroppedTopics []string `json:"-"`
 	// IsActiveOnSource is set if the group still has active consumers on the source. It is not saved in plan files.
 	IsActiveOnSource bool `json:"-"`
 	// HadMembersOnTarget is set if consumers have run on the target, and so may have made its commits. It is not saved in plan files.

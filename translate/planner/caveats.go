@@ -140,7 +140,7 @@ func (p *drafter) reportProducerTopics() {
 			isCovered[x.row.TargetTopic] = true
 		}
 		for topic := range g.rowsByTopic {
-			if !isCovered[topic] && !g.isShare && p.lacksOffsetIn(g, topic) {
+			if !isCovered[topic] && !g.isShare && !p.isChained(topic) && p.lacksOffsetIn(g, topic) {
 				subjects = append(subjects, plan.CaveatSubject{Group: g.group.Group, Topic: topic})
 			}
 		}

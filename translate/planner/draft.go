@@ -16,6 +16,7 @@ type inputs struct {
 	reverseFlow   *flow.Flow // the flow in the opposite direction; nil if none
 	groupSyncFlow *flow.Flow // the flow whose group offset sync commits to the target; nil if none
 	snap          *snapshot.Snapshot
+	lineage       Lineage
 	from, to      *flow.Cluster // the clusters that offsets are read from and committed to
 	now           int64         // ms
 }

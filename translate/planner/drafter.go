@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/topology"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -26,7 +27,7 @@ type drafter struct {
 	dropped           map[string][]string           // groups by source topic, for topics that are not replicated
 	isLacked          map[groupTopic]bool           // those of dropped that are shortfalls
 	unknownFilter     *flow.ExplainedFilterDecision // set if the group filter was needed, and is unknown
-	inboundFlows      []*flow.Flow                  // flows from third clusters into the source
+	parallelReplicas  map[topology.Place]string     // target topics by stream; filled on first use
 
 	// With --by-content, unpaired lists the source topics without a target topic, unsearched the target topics that
 	// could not be read, and ahead the target topics with newer records than their source topic.
@@ -89,6 +90,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	p.reportExcludedTopics()
 	p.reportUncommitted()
 	p.reportFormerTopics()
+	p.reportKeptTopics()
 	p.reportProducerTopics()
 	p.reportTopicsWithoutOffsets()
 	p.reportStreamsState()
@@ -140,9 +142,6 @@ func (p *drafter) selectFlow() (err error) {
 		if other.Source == p.flow.Target && other.Target == p.flow.Source {
 			p.reverseFlow = other
 		}
-		if other.Target == from && other.Source != to {
-			p.inboundFlows = append(p.inboundFlows, other)
-		}
 	}
 
 	switch {
@@ -153,6 +152,7 @@ func (p *drafter) selectFlow() (err error) {
 		p.groupSyncFlow = p.flow
 	}
 	p.selectClusters(from, to)
+	p.traceLineage()
 	return nil
 }
 

@@ -43,6 +43,7 @@ const (
 	emptyTopic // it has no target topic, and needs none
 	topicFromTarget
 	topicOfOtherFlow
+	topicOfOtherPart // the offsets are those of consumers that belong to a third cluster
 	filteredTopic
 	topicNotReplicatedBack
 	topicWithoutTarget

@@ -21,6 +21,8 @@ type groupDraft struct {
 	// repartitioned has the source offsets by topic and partition, for addRepartitionedRows.
 	repartitioned map[string]map[int32]*plan.CommittedOffset
 
+	keptTopics []string // in a move: the target topics that other parts of the group read; sorted
+
 	mayLiveOnTarget bool // the source is lost, and the group may have been running on the target all along
 }
 

@@ -22,6 +22,8 @@ func (p *drafter) setMM2Translation(x *rowDraft, f *flow.Flow) {
 		row.NoMM2OffsetReason = "no offset syncs are used"
 	case x.isRemapped:
 		row.NoMM2OffsetReason = "MirrorMaker 2 translates offsets for its own target topic, not for " + row.TargetTopic
+	case x.isParallel:
+		row.NoMM2OffsetReason = "no flow replicates " + row.Topic + " to " + row.TargetTopic
 	case f == nil:
 		row.NoMM2OffsetReason = "MirrorMaker 2 does not translate offsets from a target topic back to its source topic"
 	case row.SourceCommit == nil:

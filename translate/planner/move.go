@@ -2,6 +2,7 @@ package planner
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -19,6 +20,15 @@ type Move struct {
 	// StaleEpochs has the committed leader epochs that earlier plans found to be stale while the groups were running. A
 	// commit beyond the end of such an epoch is not taken for a log truncation.
 	StaleEpochs map[CommittedEpoch]bool
+
+	// EarlierFlows are the flows along which any group has moved, and Parts what those moves have left of each group.
+	EarlierFlows []mm2.FlowID
+	Parts        Parts
+	// KeptTopics has, by group, the target topics that an earlier plan of this move found other parts to read. Their
+	// subscriptions can be seen only while they run.
+	KeptTopics map[string][]string
+	// LeavesOut, unless nil, reports whether a group's offsets in a source topic belong to a part that does not move.
+	LeavesOut func(group, topic string) bool
 
 	IsTwoWay             bool // each cluster is the standby of the other
 	IsConsumersOnly      bool // the producers keep running, so the source logs are always ahead
@@ -67,4 +77,9 @@ func (m *Move) hasTopicsFor(group string) bool {
 // to its committed offset on the target.
 func (m *Move) keepsTargetOffset(row *plan.Row) bool {
 	return m.KeepsTargetOffsets || m.KeepsRestoredOffsets && row.SourceOrigin != plan.FromCommit
+}
+
+// leavesOut is LeavesOut. m may be nil.
+func (m *Move) leavesOut(group, topic string) bool {
+	return m != nil && m.LeavesOut != nil && m.LeavesOut(group, topic)
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -49,8 +50,11 @@ func (p *drafter) completeMove() {
 
 		streams := p.streamsOf(g)
 		for _, name := range slices.Sorted(maps.Keys(streams)) {
-			if streams[name] {
+			if streams[name] && !p.sel.Move.leavesOut(g.group.Group, name) {
 				p.addUncommittedRows(g, name, planned)
+			}
+			if p.isChained(name) { // no producer will write it on the target
+				continue
 			}
 			lacksProducerTopic := p.to.LookupTopic(name).Absent() && p.isRenamed(name)
 			if lacksProducerTopic && !kafka.IsRepartitionTopic(name, g.group.Group) {
@@ -58,6 +62,7 @@ func (p *drafter) completeMove() {
 			}
 			p.addStartRows(g, name, name, planned)
 		}
+		p.addThirdClustersOfStay(g, planned)
 	}
 
 	if len(missing) > 0 {
@@ -72,13 +77,18 @@ func (p *drafter) completeMove() {
 func (p *drafter) streamsOf(g *groupDraft) map[string]bool {
 	streams := map[string]bool{}
 	stay, hasStayed := p.sel.Move.stayOf(g.group.Group)
+	isOfThirdCluster := func(topic string) bool { return p.lineage.IsFromThirdCluster(p.to.Alias, topic, p.from.Alias) }
 	add := func(sourceTopic string) {
 		r := p.route(sourceTopic)
 		switch {
+		case r.isReturn() && isOfThirdCluster(r.target):
+			// Its rows cover it, and the source has no second name for it.
 		case r.isReturn(): // the source topic is itself replicated from the target
 			streams[r.target] = streams[r.target] || hasStayed
 		case !r.omitsRecords():
 			streams[sourceTopic] = true
+		default:
+			p.noteDropped(g, sourceTopic)
 		}
 	}
 	for _, x := range g.rows {
@@ -92,7 +102,14 @@ func (p *drafter) streamsOf(g *groupDraft) map[string]bool {
 
 	// A returning group also reads the topics that it read when it was last on the target.
 	for _, topic := range stay.Topics {
-		if origin, isReplica := p.flow.EffectiveReplicationPolicy().OriginOn(p.from.Alias, topic); isReplica {
+		if isOfThirdCluster(topic) {
+			continue
+		}
+		origin, isReplica := p.flow.EffectiveReplicationPolicy().OriginOn(p.from.Alias, topic)
+		if isReplica && p.isChained(origin) && p.hasRowFor(g, topic) {
+			continue
+		}
+		if isReplica {
 			topic = origin
 		}
 		streams[topic] = true
@@ -100,10 +117,35 @@ func (p *drafter) streamsOf(g *groupDraft) map[string]bool {
 	return streams
 }
 
-// isRenamed reports whether the source topic is replicated under another name.
+// addThirdClustersOfStay adds the replicas of third clusters that a returning group read when it left the target, unless it
+// gets their records under another name.
+func (p *drafter) addThirdClustersOfStay(g *groupDraft, planned map[kafka.TopicPartition]bool) {
+	stay, _ := p.sel.Move.stayOf(g.group.Group)
+	for _, topic := range stay.Topics {
+		if !stay.hasEnded() || !p.lineage.IsFromThirdCluster(p.to.Alias, topic, p.from.Alias) {
+			continue
+		}
+		hasOwnRow := slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return x.row.TargetTopic == topic })
+		if hasOwnRow || !p.hasRowFor(g, topic) {
+			p.addStartRows(g, topic, topic, planned)
+		}
+	}
+}
+
+// noteDropped records that a group of a move reads a source topic, and will get none of its records on the target.
+func (p *drafter) noteDropped(g *groupDraft, topic string) {
+	id := g.group.Group
+	isIgnored := p.sel.Ignored.Covers(p.direction(), plan.Shortfall{Code: codes.GroupTopicFilteredOut, Group: id, Topic: topic})
+	isNeeded := p.route(topic).exclusion.kind != topicFromTarget && !kafka.IsRepartitionTopic(topic, id) && !isIgnored
+	if p.sel.Move != nil && isNeeded && !slices.Contains(g.group.DroppedTopics, topic) {
+		g.group.DroppedTopics = append(g.group.DroppedTopics, topic)
+	}
+}
+
+// isRenamed reports whether producers write a source topic, which is replicated under another name.
 func (p *drafter) isRenamed(topic string) bool {
 	target := p.route(topic).target
-	return target != "" && target != topic
+	return target != "" && target != topic && !p.isChained(topic)
 }
 
 // addUncommittedRows adds the partitions of a source topic in which the group has no commit. Such a group has yet to
@@ -147,11 +189,11 @@ func (p *drafter) addStartRows(g *groupDraft, stream, target string, planned map
 	}
 	for part := range int32(partitionsOf(p.to, target)) {
 		tp := kafka.TopicPartition{Topic: target, Partition: part}
-		if planned[tp] {
+		if planned[tp] || p.keepsOffsetIn(g, tp) {
 			continue
 		}
 		planned[tp] = true
-		p.addStartRow(g, stream, tp)
+		p.addStartRow(g, stream, tp).isParallel = p.isChained(stream) && p.route(stream).isParallel
 	}
 }
 

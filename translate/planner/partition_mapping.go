@@ -15,6 +15,7 @@ type partitionMapping struct {
 	sourceEnd              int64  // -1 where not known
 	leaderEpoch            *int32 // of the target partition
 	isRemapped             bool   // --topic-map names a different topic than MirrorMaker 2 replicates to
+	isParallel             bool   // see route
 
 	lastUnknown map[string]string // the last Row.Unknown map; reused if equal, to save memory
 	stored      *storedOffsets
@@ -41,6 +42,7 @@ func (p *drafter) mappingFor(topicRoute route, topic string, part int32) *partit
 		targetTopicID: p.to.TopicID(topicRoute.target),
 		sourceEnd:     logEndOffset(p.from, topic, part),
 		isRemapped:    topicRoute.isRemapped,
+		isParallel:    topicRoute.isParallel,
 	}
 	mapping.From = ClusterPartition{p.from.Alias, key.from}
 	mapping.To = ClusterPartition{p.to.Alias, kafka.TopicPartition{Topic: topicRoute.target, Partition: part}}

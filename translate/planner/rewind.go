@@ -120,7 +120,7 @@ func (d *Draft) rewindsOnlyMM2Commit(x *rowDraft) bool {
 // (Selection.Move) counts the difference as possible duplicates.
 func (d *Draft) noteStandbyRewind(x *rowDraft) {
 	isFailoverRewind := d.sel.SourceLost && x.isRewind() && x.override == nil
-	x.row.RewindsOnlyStandby = isFailoverRewind && d.hasNeverRunOnTarget(x.owner)
+	x.row.RewindsOnlyStandby = isFailoverRewind && (d.hasNeverRunOnTarget(x.owner) || d.isOnlyUsedByOtherParts(x))
 	if x.row.RewindsOnlyStandby && d.sel.Move != nil {
 		x.row.MaxDuplicates = max(x.row.MaxDuplicates, x.rewindDistance())
 	}

@@ -17,6 +17,7 @@ type route struct {
 	target     string
 	syncs      *OffsetSyncsRef
 	isRemapped bool       // --topic-map names a different topic than MirrorMaker 2 replicates to
+	isParallel bool       // the target has the records from a third cluster, and not from the source
 	flow       *flow.Flow // the flow that translates offsets in this direction; nil if none
 	exclusion  exclusion  // why the topic is not planned
 	problem    problem    // why the topic has no usable target
@@ -75,7 +76,7 @@ func (p *drafter) route(topic string) route {
 // redirect gives a route the target topic that --topic-map names.
 func (p *drafter) redirect(r *route, topic, mapped string) {
 	if mapped != r.target {
-		r.returnSyncs = nil
+		r.returnSyncs, r.isParallel = nil, false
 	}
 	r.target, r.syncs.HasSameTopicName = mapped, mapped == topic
 	r.isRemapped = p.replicatesElsewhere(r.flow, topic, mapped)
@@ -123,18 +124,20 @@ func (p *drafter) findRoute(topic string) route {
 	switch {
 	case p.sel.pairsByContent():
 		return p.routeByContent(topic)
+	case p.isChained(topic) && p.sel.Reverse:
+		return p.chainedRoute(topic, p.failbackRoute(topic))
+	case p.isChained(topic):
+		return p.chainedRoute(topic, p.forwardRoute(topic))
 	case p.sel.Reverse:
 		return p.failbackRoute(topic)
 	}
 
 	origin, isReturned := p.flow.EffectiveReplicationPolicy().OriginOn(p.to.Alias, topic)
-	switch inbound := p.inboundFlowOf(topic); {
+	switch {
 	case isReturned && p.sel.TranslatesReturnedTopics && p.to.LookupTopic(origin).Known():
 		return p.returnRoute(origin)
 	case p.flow.IsReplicatedFromTarget(topic):
 		return excludedRoute(topicFromTarget)
-	case inbound != nil && !p.sel.namesTopic(topic):
-		return route{exclusion: exclusion{topicOfOtherFlow, inbound.Name()}}
 	}
 	return p.forwardRoute(topic)
 }
@@ -215,14 +218,4 @@ func (p *drafter) originOf(topic string) (_ string, hasOrigin bool) {
 	}
 	name, isSure := p.flow.GuessTargetTopic(topic)
 	return topic, isSure && name == topic && !p.to.LookupTopic(topic).Absent()
-}
-
-// inboundFlowOf returns the flow that replicated a topic into the source from a third cluster, or nil.
-func (p *drafter) inboundFlowOf(topic string) *flow.Flow {
-	for _, f := range p.inboundFlows {
-		if origin, isRemote := f.SourceTopicOf(topic); isRemote && origin != topic {
-			return f
-		}
-	}
-	return nil
 }

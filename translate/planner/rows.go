@@ -21,10 +21,14 @@ type noTargetPartition struct{ *rowDraft }
 // excluded, or is repartitioned and so left to addRepartitionedRows.
 func (p *drafter) addRow(g *groupDraft, from sourceOffset) *rowDraft {
 	switch topicRoute := p.route(from.topic); {
+	case p.sel.Move.leavesOut(g.group.Group, from.topic), topicRoute.isParallel && p.isOnlySyncedToSource(g.group.Group, from.topic):
+		p.exclude(topicOfOtherPart, g.group.Group)
+		return nil
 	case topicRoute.isExcluded():
 		p.exclusions[topicRoute.exclusion] = append(p.exclusions[topicRoute.exclusion], g.group.Group)
 		if topicRoute.omitsRecords() {
 			p.dropped[from.topic] = append(p.dropped[from.topic], g.group.Group)
+			p.noteDropped(g, from.topic)
 		}
 		return nil
 	case topicRoute.syncs.Replication.IsRepartitioned:

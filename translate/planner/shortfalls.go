@@ -78,7 +78,7 @@ func consumedPartitions(g *snapshot.Group) (partitions []kafka.TopicPartition) {
 // creates a repartition topic again, so only its backlog is at stake (see reportOmittedBacklog).
 func (p *drafter) lacksTopic(f *flow.Flow, at rowKey) bool {
 	r, isSelected := p.routes[at.topic]
-	if !isSelected || kafka.IsRepartitionTopic(at.topic, at.group) {
+	if !isSelected || kafka.IsRepartitionTopic(at.topic, at.group) || p.sel.Move.leavesOut(at.group, at.topic) {
 		return false
 	}
 	row := func() flow.GroupPartition { return f.ResolveGroupPartition(at.group, at.topic, at.part) }
@@ -88,8 +88,8 @@ func (p *drafter) lacksTopic(f *flow.Flow, at rowKey) bool {
 		return isExcluded && activity.CountStoppedByFilter(row()) != nil && p.sel.NeedsReplica(row())
 	case !r.omitsRecords(), r.exclusion.kind == topicFromTarget:
 		return false
-	case r.exclusion.kind == topicOfOtherFlow && (p.to.LookupTopic(at.topic).Known() || row().TargetTopic().Known()):
-		return false // the target has the third cluster's stream too
+	case r.exclusion.kind == topicOfOtherFlow && p.to.LookupTopic(at.topic).Known():
+		return false // the target has the third cluster's stream too, although this plan cannot compare its records
 	}
 	return p.sel.NeedsReplica(row())
 }

@@ -40,6 +40,7 @@ func (p *drafter) addLastKnownOffsets() {
 		}
 	}
 
+	p.addGroupsOfChainedTopics(seen)
 	p.addGroupsWithoutSavedOffsets(seen)
 	p.draft.scope.Rule = p.describeScopeOfLostSource()
 	p.reportNoSuchGroups(seen)

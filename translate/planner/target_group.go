@@ -42,6 +42,7 @@ func (p *drafter) checkTargetGroup(g *groupDraft) {
 		g.addProblem(p.checkTypes(g))
 	default:
 		g.target = new(found.OrZero())
+		g.keptTopics = p.topicsOfOtherParts(g)
 		p.checkExistingGroup(g)
 	}
 }
@@ -51,7 +52,7 @@ func (p *drafter) checkTargetGroup(g *groupDraft) {
 func (p *drafter) checkExistingGroup(g *groupDraft) {
 	state := g.target.State.OrZero()
 	g.group.TargetState, g.group.HadMembersOnTarget = string(state), g.hadMembersOnTarget()
-	if state != kafka.StateEmpty && !p.awaitsTestConsumers(g) {
+	if state != kafka.StateEmpty && !p.awaitsTestConsumers(g) && !g.awaitsOtherParts() {
 		g.addProblem(activeGroup{g})
 	}
 
@@ -138,7 +139,8 @@ func (p *drafter) outsideCommitSince(before *snapshot.Group, g *groupDraft) prob
 	for _, commit := range g.target.Offsets.OrZero() {
 		partition := kafka.TopicPartition{Topic: commit.Topic, Partition: commit.Partition}
 		was, wasRead := offsetsBefore[partition]
-		if hasMoved := wasRead && was != commit.Offset; hasMoved && !p.isOfStandby(g.target, commit) {
+		hasMoved := wasRead && was != commit.Offset
+		if hasMoved && !p.isOfOtherPart(g, commit.Topic) && !p.isOfStandby(g.target, commit) {
 			return outsideCommit{g, partition, was, commit.Offset}
 		}
 	}

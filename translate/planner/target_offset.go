@@ -67,6 +67,8 @@ func (d *Draft) chooseOrFallBack(x *rowDraft, t *TranslationResult) *choice {
 	switch {
 	case c != nil:
 		return c
+	case x.isParallel && d.sel.Move != nil && d.sel.SourceLost:
+		return d.aboveOriginCheckpoint(x, t, d.fromLogStart(x))
 	case x.mayStartAtLogStart(d.sel.SourceLost):
 		return d.fromLogStart(x)
 	}

@@ -165,6 +165,13 @@ func (in *inputs) formerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat 
 		in.to.Alias, listSubjects(subjects, byTopicAndGroup), in.from.Alias)
 }
 
+func (in *inputs) keptTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatKeptTopics, subjects,
+		"consumers of %s already read %s on %q, and keep their offsets there. They too must stop while the offsets are set, "+
+			"since a broker accepts none for a group with members",
+		listSubjects(subjects, byGroup), listSubjects(subjects, byTopic), in.to.Alias)
+}
+
 func (in *inputs) replayCaveat(subjects []plan.CaveatSubject) plan.Caveat {
 	return caveat(plan.CaveatUncommittedPartitions, subjects,
 		"the plan starts from the beginning in %s with an offset on %s, but no commit on the source (%s)",

@@ -95,7 +95,9 @@ func (in *inputs) describeExcludedTopics(e exclusion) string {
 	case topicFromTarget:
 		return fmt.Sprintf("topics replicated from %s, which are translated back with --flow %s:%s --reverse", to, to, from)
 	case topicOfOtherFlow:
-		return "topics replicated by another flow (" + e.flow + "), which are not translated unless --topic names them"
+		return "topics replicated by another flow (" + e.flow + "), for which no topic was found on " + to
+	case topicOfOtherPart:
+		return "topics that the group reads for another cluster than " + from
 	case filteredTopic:
 		return "topics that MirrorMaker 2's topic filters exclude"
 	case topicNotReplicatedBack:

@@ -215,7 +215,11 @@ func (c *Checklist) printWritten(w stepWriter, e cutover.Event, m *history.Move)
 		start = "Start your consumers now on %q. Leave the producers and MirrorMaker 2 running."
 	}
 	w.line(markYou, stepResume, start, m.To.Alias)
-	c.printSubscriptions(w, cutover.Subscriptions(m), m)
+	c.printSubscriptions(w, cutover.Subscriptions(m, e.Staying...), m)
+	if len(e.Staying) > 0 {
+		w.line(markYou, stepResume, "Start consumers on %q again, for the other clusters' records.", m.From.Alias)
+		c.printSubscriptions(w, e.Staying, m)
+	}
 }
 
 func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	planrender "github.com/mm2doctor/mm2doctor/translate/render"
@@ -69,6 +70,9 @@ func skippedCell(sum *history.Offsets) string {
 
 func describeSkippedCount(sum *history.Offsets) string {
 	text := skippedCell(sum)
+	if len(sum.DroppedTopics) > 0 {
+		text += ", because the groups get nothing more of " + flow.JoinTruncated(sum.DroppedTopics, 5)
+	}
 	if sum.Unchanged > 0 {
 		text += ", " + count(sum.Unchanged, "partition") + " not translated"
 	}

@@ -1,0 +1,128 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/topology"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// A chained topic is one that the source has from a third cluster, such as "old.orders" on new. The target may get its records
+// from the source, as "new.old.orders", or by a parallel route, as "old.orders" from old->dr. No offset syncs link the two
+// ends of a parallel route, so its offsets are translated by comparing records.
+
+// chainedRoute chooses the one topic in which a chained topic's consumers go on. throughSource is its route along the plan's flow.
+func (p *drafter) chainedRoute(topic string, throughSource route) route {
+	parallel := p.parallelReplicaOf(topic)
+	arrives := throughSource.hasTarget() && !p.to.LookupTopic(throughSource.target).Absent()
+	switch {
+	case p.sel.TopicMap[topic] != "", arrives && !p.outlastsSource(topic, parallel):
+		return throughSource
+	case parallel != "":
+		syncs := &OffsetSyncsRef{HoleExcuse: loss.Unrelated}
+		return route{target: parallel, syncs: syncs, isParallel: true}
+	case throughSource.hasTarget() && p.sel.namesTopic(topic):
+		return throughSource
+	}
+	feed := mm2.FlowID{Source: p.lineage.FeederOf(p.from.Alias, topic), Target: p.from.Alias}
+	return route{exclusion: exclusion{topicOfOtherFlow, feed.String()}}
+}
+
+// parallelReplicaOf returns the target topic that has a chained topic's records without having them from the source, or "".
+// Of several, it takes the one with the shortest route.
+func (p *drafter) parallelReplicaOf(topic string) (name string) {
+	if canTranslate := p.sel.TranslatesReturnedTopics || p.sel.Move != nil; !canTranslate {
+		return ""
+	}
+	if p.parallelReplicas == nil {
+		p.parallelReplicas = map[topology.Place]string{}
+		for _, t := range p.to.Topics.OrZero() {
+			stream := p.lineage.StreamOf(p.to.Alias, t.Name)
+			other := p.parallelReplicas[stream]
+			isShortest := other == "" || len(t.Name) < len(other)
+			if isShortest && p.lineage.FeederOf(p.to.Alias, t.Name) != p.from.Alias {
+				p.parallelReplicas[stream] = t.Name
+			}
+		}
+	}
+	return p.parallelReplicas[p.lineage.StreamOf(p.from.Alias, topic)]
+}
+
+// outlastsSource reports whether a parallel replica may get records that the route through a lost source will never bring.
+func (p *drafter) outlastsSource(topic, parallel string) bool {
+	if parallel == "" || !p.sel.SourceLost || p.sel.Move == nil || p.flowInto(parallel) == nil {
+		return false
+	}
+	return !p.sel.Move.Parts.HaveTakenProducersOf(p.lineage.StreamOf(p.from.Alias, topic))
+}
+
+// flowInto returns the enabled flow that writes a target topic, or nil.
+func (in *inputs) flowInto(targetTopic string) *flow.Flow {
+	if routes := in.flow.Model.RoutesInto(in.to.Alias, targetTopic); len(routes) > 0 {
+		return routes[0].Hops[0].Flow
+	}
+	return nil
+}
+
+// isOnlySyncedToSource reports whether a group's offsets in a chained topic show no consumer on the source. The flow that
+// writes the parallel replica looks after such a group.
+func (p *drafter) isOnlySyncedToSource(group, topic string) bool {
+	isAskedFor := p.sel.Move != nil || p.sel.namesTopic(topic) || p.sel.givesOffsets()
+	return !isAskedFor && !p.sel.SourceLost && !p.from.GroupHasConsumed(group)
+}
+
+// addGroupsOfChainedTopics adds the groups of a move that read a chained topic on a lost source, and have no saved offset.
+// seen has the groups that have one, and gets these too.
+func (p *drafter) addGroupsOfChainedTopics(seen map[string]bool) {
+	if p.sel.Move == nil {
+		return
+	}
+	arrives := func(topic string) bool { return p.isChained(topic) && p.route(topic).hasTarget() }
+	for id, topics := range p.sel.Move.Subscriptions {
+		if !seen[id] && p.isGroupSelected(id) && slices.ContainsFunc(topics, arrives) {
+			p.draft.scope.TotalGroups++
+			seen[id] = true
+			p.draft.groups = append(p.draft.groups, p.newGroup(id, kafka.TypeClassic))
+		}
+	}
+}
+
+// aboveOriginCheckpoint raises a choice at the log start of a parallel replica. The group has consumed the stream on its
+// origin before it moved to the source, and the flow from that origin has checkpointed how far.
+func (d *Draft) aboveOriginCheckpoint(x *rowDraft, t *TranslationResult, c *choice) *choice {
+	row := x.row
+	f := d.flowInto(row.TargetTopic)
+	if f == nil {
+		return c
+	}
+	stream := d.lineage.StreamOf(d.to.Alias, row.TargetTopic)
+	last := f.CheckpointFor(x.groupID(), row.TargetTopic, row.Partition)
+	left, hasLeft := d.sel.Move.Parts.departureFrom(x.groupID(), stream, row.Partition, d.from.Alias)
+	if last == nil || !hasLeft || f.Source != stream.Cluster || last.Upstream > left.Offset || last.Downstream <= c.offset.Value() {
+		return c
+	}
+
+	evidence := f.CheckpointEvidence(stream.Topic, row.Partition)
+	evidence.TargetEnd = row.TargetLogEnd
+	if evidence.Trust(last.Downstream, last.Time) == checkpoint.MaySkip || last.Downstream > row.TargetLogEnd {
+		return c
+	}
+	earlier := proof.LogStart(row.TargetLog()).Stored().AssumingUpTo(last.Downstream, proof.AssumeCheckpointRight)
+	safe, isSafe := t.accountOr(row.TargetLog()).Check(0, last.Downstream, earlier)
+	if !isSafe {
+		return c
+	}
+
+	raised := *c
+	raised.offset, raised.proposed, raised.basis = safe, last.Downstream, plan.ByCheckpoint
+	raised.bound = &[2]int64{last.Downstream, row.TargetLogEnd}
+	raised.maxDuplicates = row.TargetLogEnd - last.Downstream
+	raised.evidence = "the checkpoint of " + f.Name() + ", from before the group left " + f.Source
+	return &raised
+}
