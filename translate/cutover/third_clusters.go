@@ -32,6 +32,9 @@ func (r *route) third() *thirdClusters {
 	if r.pair.third != nil {
 		return r.pair.third
 	}
+	if r.Session == nil { // cutover status can do without one
+		return &thirdClusters{}
+	}
 
 	from, to := r.fromInfo.Alias, r.toInfo.Alias
 	third := &thirdClusters{parts: history.PartsBeside(r.Store, r.waves, r.direction()), keptTopics: map[string][]string{}}

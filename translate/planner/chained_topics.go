@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -27,7 +28,7 @@ func (p *drafter) chainedRoute(topic string, throughSource route) route {
 	case parallel != "":
 		syncs := &OffsetSyncsRef{HoleExcuse: loss.Unrelated}
 		return route{target: parallel, syncs: syncs, isParallel: true}
-	case throughSource.hasTarget() && p.sel.namesTopic(topic):
+	case throughSource.hasTarget(): // the flow has yet to create the topic
 		return throughSource
 	}
 	feed := mm2.FlowID{Source: p.lineage.FeederOf(p.from.Alias, topic), Target: p.from.Alias}
@@ -75,6 +76,14 @@ func (in *inputs) flowInto(targetTopic string) *flow.Flow {
 func (p *drafter) isOnlySyncedToSource(group, topic string) bool {
 	isAskedFor := p.sel.Move != nil || p.sel.namesTopic(topic) || p.sel.givesOffsets()
 	return !isAskedFor && !p.sel.SourceLost && !p.from.GroupHasConsumed(group)
+}
+
+// isSeenToConsume reports whether a group subscribes to a source topic, or a consumer has made its commit in a partition.
+func (p *drafter) isSeenToConsume(at rowKey) bool {
+	g := p.from.Group(at.group)
+	commit, hasCommit := p.from.CommittedOffset(at.group, at.topic, at.part).Value()
+	isOfConsumer := hasCommit && committer.AuthorOf(flow.CommitEvidence(g, commit, nil)).Is(committer.Consumer)
+	return isOfConsumer || slices.Contains(g.Subscriptions, at.topic)
 }
 
 // addGroupsOfChainedTopics adds the groups of a move that read a chained topic on a lost source, and have no saved offset.

@@ -51,7 +51,7 @@ func TestRouteRefusals(t *testing.T) {
 		},
 		{
 			name:    "replicated from a third cluster",
-			changes: changes{thirdCluster, commits(onA, at("c.stock", 0, 5))},
+			changes: changes{thirdCluster, setting("topics", "orders"), commits(onA, at("c.stock", 0, 5))},
 			sel:     planner.Selection{Flow: "a->b"},
 			says:    "another flow (c->a)",
 		},

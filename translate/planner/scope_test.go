@@ -107,14 +107,14 @@ func TestScopeErrors(t *testing.T) {
 	}
 }
 
-func TestTopicFromThirdClusterIsExcludedUnlessNamed(t *testing.T) {
+func TestChainedTopicIsPlannedWhicheverFlowsAreSelected(t *testing.T) {
 	s := func() *snapshot.Snapshot {
 		s := snapshotWith(group(0, "reader", offsets(at("c.stock", 0, 9))), addTopic(0, "c.stock", 20), addTopic(1, "a.c.stock", 20))
 		s.Clusters = append(s.Clusters, snapshot.Cluster{Alias: "c"})
 		s.Flows = append(s.Flows, snapshot.Flow{Source: "c", Target: "a", Policy: snapshot.Policy{Separator: "."}})
 		return s
 	}
-	if p := build(t, s(), planner.Selection{Flow: "a->b"}, nil); ids(p) != "billing payments" || !strings.Contains(formatExclusions(p), "reader: commits on topics replicated by another flow (c->a)") {
+	if p := build(t, s(), planner.Selection{Flow: "a->b"}, nil); ids(p) != "billing payments reader" || rowOf(t, p, "reader", 0).TargetTopic != "a.c.stock" {
 		t.Errorf("%q\n%s", ids(p), formatExclusions(p))
 	}
 	if p := build(t, s(), planner.Selection{Flow: "a->b", Topics: []string{"c.stock"}}, nil); ids(p) != "reader" || rowOf(t, p, "reader", 0).TargetTopic != "a.c.stock" {

@@ -90,6 +90,8 @@ func (p *drafter) lacksTopic(f *flow.Flow, at rowKey) bool {
 		return false
 	case r.exclusion.kind == topicOfOtherFlow && p.to.LookupTopic(at.topic).Known():
 		return false // the target has the third cluster's stream too, although this plan cannot compare its records
+	case r.exclusion.kind == topicOfOtherFlow && p.sel.Reverse && !p.isSeenToConsume(at):
+		return false // that flow has synced the offset, and the return flow must not take the topic
 	}
 	return p.sel.NeedsReplica(row())
 }
