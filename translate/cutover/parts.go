@@ -146,6 +146,28 @@ func (r *route) runsOnlyOtherParts(alias, group string, subscribed []string) boo
 	return hasOtherPart && r.history.Origin(group) != alias && r.history.Location(group) != alias
 }
 
+// thirdHostOf returns the third cluster to which a group has moved from the source, or "". Its offsets on the source are then
+// stale, although the history of this pair may not show it.
+func (r *route) thirdHostOf(group string) string {
+	for _, part := range r.third().parts[group] {
+		if part.Home == r.fromInfo.Alias && part.IsOnHost {
+			return part.Host
+		}
+	}
+	return ""
+}
+
+// refuseDeparted returns an error if one of the groups has left the source for a third cluster.
+func (r *route) refuseDeparted(groups []string) error {
+	departed := filter(groups, func(id string) bool { return r.thirdHostOf(id) != "" })
+	if len(departed) == 0 {
+		return nil
+	}
+	host := r.thirdHostOf(departed[0])
+	return refusef("%s has moved from %q to %q, and would run twice; nothing was written. Move it on from %q, "+
+		"or leave out %s with --exclude-group", departed[0], r.fromInfo.Alias, host, host, flow.JoinTruncated(departed, 5))
+}
+
 // isCausedByOtherParts reports whether an obstacle says only that groups have consumers on the target, where other parts of
 // them run. The move waits for those to stop.
 func (r *route) isCausedByOtherParts(o Obstacle) bool {
@@ -163,7 +185,7 @@ func (r *route) stayingSubscriptions(groups []string) []Subscription {
 		}
 		return filter(r.third().parts.TopicsOn(r.fromInfo.Alias, id), func(topic string) bool {
 			goesBack := sorted.Contains(r.sourceTopics[id], topic) && r.hasBroughtProducersOf(topic)
-			return !goesBack || len(r.thirdWritersOf(topic)) > 0
+			return !goesBack || r.isMixed(topic)
 		})
 	})
 }

@@ -13,7 +13,7 @@ import (
 // roleOf says what the move does with the producers of a source topic.
 func (r *route) roleOf(topic string) history.ProducerRole {
 	switch {
-	case r.isSourceLost() && !r.isOfThirdCluster(topic):
+	case r.isSourceLost() && !r.isChained(topic):
 		return history.ProducersMove
 	case r.isFilledFromTarget(topic):
 		return history.ProducersOnTarget
@@ -47,7 +47,7 @@ func (r *route) isFilledFromTarget(topic string) bool {
 // isFilledFromElsewhere reports whether a source topic is internal, or belongs to a third cluster.
 func (r *route) isFilledFromElsewhere(topic string) bool {
 	own := r.forwardFlow()
-	return own != nil && own.IsKafkaOrMM2InternalTopic(topic) || r.isOfThirdCluster(topic)
+	return own != nil && own.IsKafkaOrMM2InternalTopic(topic) || r.isOfThirdCluster(topic) || r.hasProducersOnThirdCluster(topic)
 }
 
 // movingTopics returns those of the source topics whose producers move.

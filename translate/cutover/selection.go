@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -42,7 +43,7 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 		topics = slices.Concat(selected.Topics, following)
 	}
 
-	if err := r.refusePending(groups); err != nil {
+	if err := cmp.Or(r.refusePending(groups), r.refuseDeparted(groups)); err != nil {
 		return history.Set{}, err
 	}
 
@@ -77,7 +78,7 @@ func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 	isOnSource := func(id string) bool {
 		return r.history.Location(id) == r.fromInfo.Alias || takesUnmoved && !r.history.HasMoved(id)
 	}
-	isFree := func(id string) bool { return isOnSource(id) && r.mayTakeUnnamed(id) }
+	isFree := func(id string) bool { return isOnSource(id) && r.mayTakeUnnamed(id) && r.thirdHostOf(id) == "" }
 	set, err := view.selectSet(sel, isFree)
 	leftOut := without(slices.Collect(maps.Keys(view.topicsOf)), set.Groups)
 	r.takesAll = r.isSourceLost() && !slices.ContainsFunc(leftOut, isFree)

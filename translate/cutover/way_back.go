@@ -248,6 +248,9 @@ func (r *route) turnaroundFix(ctx context.Context, step history.Step, state hist
 	}
 
 	fix := change.Fix()
+	if step.Kind == history.StepReplicateBack {
+		fix.Text = strings.TrimSpace(fix.Text + r.leadingBack(step.Arrival).mixedTopicsWarning(change.Topics.Missing))
+	}
 	if len(q.StartOffsets) > 0 && len(change.Topics.Missing) > 0 {
 		fix.Text = strings.TrimSpace(fix.Text + earlyWritesWarning(step.Arrival))
 	}

@@ -243,7 +243,8 @@ func (c cycle) restoreFlow() Step {
 func (c cycle) withReplication(s Step, f *flow.Flow, arrival *Arrival) Step {
 	s.Arrival = arrival
 	for _, t := range arrival.Topics {
-		if topic := t.producersTopic(); c.history.producers[topic].Cluster != arrival.From {
+		topic := t.producersTopic()
+		if t.Producers != ProducersElsewhere && c.history.producers[topic].Cluster != arrival.From {
 			s.Topics = append(s.Topics, topic)
 		}
 	}

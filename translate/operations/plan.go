@@ -166,6 +166,7 @@ func (p *Planner) fillSelection(sel *planner.Selection) {
 	sel.NeedsReplica, sel.Ignored = outcome.NeedsReplica, p.opts.Ignored
 	sel.EarlierState = p.opts.EarlierState.Pick(sel.Flow)
 	sel.TranslatesReturnedTopics = p.session.IsLive() && !p.opts.NoRecords && p.opts.SavedSnapshot == nil
+	sel.TranslatesChainedTopics = sel.TranslatesReturnedTopics
 }
 
 func (p *Planner) takeSnapshot(ctx context.Context) (err error) {

@@ -38,7 +38,7 @@ func (p *drafter) chainedRoute(topic string, throughSource route) route {
 // parallelReplicaOf returns the target topic that has a chained topic's records without having them from the source, or "".
 // Of several, it takes the one with the shortest route.
 func (p *drafter) parallelReplicaOf(topic string) (name string) {
-	if canTranslate := p.sel.TranslatesReturnedTopics || p.sel.Move != nil; !canTranslate {
+	if canTranslate := p.sel.TranslatesChainedTopics || p.sel.Move != nil; !canTranslate {
 		return ""
 	}
 	if p.parallelReplicas == nil {

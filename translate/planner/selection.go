@@ -46,6 +46,9 @@ type Selection struct {
 	// TranslatesReturnedTopics also translates the commits in topics that were replicated from the target, such as
 	// b.orders on a, back to their origin. That needs records or a state file, so it is not set for a snapshot.
 	TranslatesReturnedTopics bool
+	// TranslatesChainedTopics also translates the commits in a topic from a third cluster, such as old.orders on new, if the
+	// target has its records by another route. That needs records or a state file too.
+	TranslatesChainedTopics bool
 	// ReadsOnlyOwnSyncs is set by follow, which reads the offset syncs of no other flow.
 	ReadsOnlyOwnSyncs bool
 	// WaitsForTopics is set by a command that keeps running, and so may start before the flow has replicated anything.

@@ -3,7 +3,6 @@ package cutover
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -79,7 +78,25 @@ func (r *route) isOfThirdCluster(topic string) bool {
 	}
 
 	hasOwnProducers := r.history.ProducersOf(topic).Cluster == r.fromInfo.Alias
-	return !hasOwnProducers && !r.hasArrivedIn(topic) && len(r.thirdWritersOf(topic)) > 0
+	return !hasOwnProducers && !r.hasArrivedIn(topic) && r.isMixed(topic)
+}
+
+// hasProducersOnThirdCluster reports whether groups have come to the source ahead of a topic's producers, whose records follow
+// under the same name.
+func (r *route) hasProducersOnThirdCluster(topic string) bool {
+	sources := r.sameNameSourcesOf(topic)
+	isAhead := func(part planner.Part) bool {
+		return slices.Contains(sources, part.Home) && sorted.Contains(part.Topics, topic)
+	}
+	if len(sources) == 0 || r.isWayBack() {
+		return false
+	}
+	for id := range r.third().parts {
+		if slices.ContainsFunc(r.third().parts.On(r.fromInfo.Alias, id), isAhead) {
+			return true
+		}
+	}
+	return false
 }
 
 // sameNameSourcesOf returns the third clusters from which a flow would replicate a source topic under its own name. They need
@@ -142,20 +159,13 @@ func (r *route) mixedTopicsObstacle(ctx context.Context, topics []string) ([]Obs
 	if !r.isWayBack() || r.isSourceLost() {
 		return nil, nil
 	}
-	mixed := filter(r.returningTopics(topics), func(topic string) bool { return len(r.thirdWritersOf(topic)) > 0 })
-	ends, err := r.from.endsOfExisting(ctx, mixed)
+	ends, err := r.from.endsOfExisting(ctx, filter(r.returningTopics(topics), r.isMixed))
 	q, hasNewRecords := returnFlowQuery(r.previous, ends)
 	if err != nil || !hasNewRecords {
 		return nil, err
 	}
 
-	writers := map[string]bool{}
-	for _, topic := range q.Topics {
-		for _, alias := range r.thirdWritersOf(topic) {
-			writers[alias] = true
-		}
-	}
-	others := flow.JoinTruncated(slices.Sorted(maps.Keys(writers)), 5)
+	others := r.listThirdWritersOf(q.Topics)
 	return []Obstacle{{
 		ID:     MixedTopics,
 		Title:  "The way back would take records of other clusters along",
@@ -166,4 +176,32 @@ func (r *route) mixedTopicsObstacle(ctx context.Context, topics []string) ([]Obs
 			"filters them out.", q.To, q.From),
 		IsAcceptable: true,
 	}}, nil
+}
+
+func (r *route) isMixed(topic string) bool { return len(r.thirdWritersOf(topic)) > 0 }
+
+func (r *route) listThirdWritersOf(topics []string) string {
+	var aliases []string
+	for _, topic := range topics {
+		aliases = append(aliases, r.thirdWritersOf(topic)...)
+	}
+	return flow.JoinTruncated(sorted.Set(aliases), 5)
+}
+
+// mixedTopicsWarning returns a sentence to append to the fix that has a return flow replicate topics, or "".
+func (r *route) mixedTopicsWarning(topics []string) string {
+	mixed := filter(topics, r.isMixed)
+	if len(mixed) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" On %q, %s also gets the records of %s. Take this step only if those may reach %q.",
+		r.fromInfo.Alias, flow.JoinTruncated(mixed, 5), r.listThirdWritersOf(mixed), r.toInfo.Alias)
+}
+
+// leadingBack returns the route in the opposite direction, for the groups that have made an arrival.
+func (r *route) leadingBack(arrival *history.Arrival) *route {
+	back := *r
+	back.fromInfo, back.toInfo, back.from, back.to = r.toInfo, r.fromInfo, r.to, r.from
+	back.previous, back.pair.third = arrival, nil
+	return &back
 }
