@@ -73,9 +73,10 @@ func (in *inputs) flowInto(targetTopic string) *flow.Flow {
 
 // isOnlySyncedToSource reports whether a group's offsets in a chained topic show no consumer on the source. The flow that
 // writes the parallel replica looks after such a group.
-func (p *drafter) isOnlySyncedToSource(group, topic string) bool {
-	isAskedFor := p.sel.Move != nil || p.sel.namesTopic(topic) || p.sel.givesOffsets()
-	return !isAskedFor && !p.sel.SourceLost && !p.from.GroupHasConsumed(group)
+func (p *drafter) isOnlySyncedToSource(at rowKey) bool {
+	isAskedFor := p.sel.Move != nil || p.sel.namesTopic(at.topic) || p.sel.givesOffsets()
+	g := p.from.Group(at.group) // follow knows its protocol type, but not its state
+	return !isAskedFor && !p.sel.SourceLost && g != nil && g.ProtocolType == "" && !p.isSeenToConsume(at)
 }
 
 // isSeenToConsume reports whether a group subscribes to a source topic, or a consumer has made its commit in a partition.

@@ -20,8 +20,9 @@ type noTargetPartition struct{ *rowDraft }
 // addRow adds a row, which is one group's offset in one partition, to g and returns it. It returns nil if the topic is
 // excluded, or is repartitioned and so left to addRepartitionedRows.
 func (p *drafter) addRow(g *groupDraft, from sourceOffset) *rowDraft {
+	at := rowKey{g.group.Group, from.topic, from.partition}
 	switch topicRoute := p.route(from.topic); {
-	case p.sel.Move.leavesOut(g.group.Group, from.topic), topicRoute.isParallel && p.isOnlySyncedToSource(g.group.Group, from.topic):
+	case p.sel.Move.leavesOut(at.group, at.topic), topicRoute.isParallel && p.isOnlySyncedToSource(at):
 		p.exclude(topicOfOtherPart, g.group.Group)
 		return nil
 	case topicRoute.isExcluded():
