@@ -16,6 +16,7 @@ const (
 	SharedTopics       = "shared-topics"
 	UnreplicatedTopics = "unreplicated-topics"
 	MissingTopics      = "missing-topics"
+	MixedTopics        = "mixed-topics"
 	LostOffsets        = "lost-offsets"
 	MissingRecords     = "missing-records"
 	SuspectRecords     = "suspect-records"
@@ -48,6 +49,7 @@ var namedObstacles = []string{
 	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
 	SyncTowardsHome, TestOutput, AcceptAlreadyMoved, AcceptRealMove, AcceptWasDrill,
 	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay, LostStandby, StarvedFlow,
+	MixedTopics,
 }
 
 // formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in
