@@ -162,6 +162,24 @@ func TestANewFeedWithPrefixedNames(t *testing.T) {
 		append(check, e.declare("purpose:\n  old->dr: records\n"))...)
 }
 
+func TestAFeedThatHasBeenChangedIsCheckedLikeAnyFlow(t *testing.T) {
+	e := newThreeClusters(t)
+	e.write("new", "old.orders", "old", 0, 30)
+	e.write("new", "orders", "new", 30, 35)
+	e.write("dr", "old.orders", "old", 0, 30)
+	e.write("dr", "new.orders", "new", 30, 35)
+	e.markAsRun("new", "dr")
+	key, value, err := formatters.EncodeOffsetSync(mm2.OffsetSync{Topic: "orders"})
+	e.check(err)
+	fakekafka.Produce(e, e.clients["dr"], &kgo.Record{Topic: "mm2-offset-syncs.new.internal", Key: key, Value: value})
+	e.configure("old->dr.enabled=true\nnew->dr.enabled=true\nnew->dr.topics=orders\n")
+	fakekafka.Commit(t, e.admins["new"], "billing", fakekafka.Offset("old.orders", 0, 10))
+	_, out, errs := run(e.cutover("check", e.config, "--flow", "new:dr")...)
+	if !strings.Contains(out, "READY") || strings.Contains(out, "take over the feed") {
+		t.Errorf("got:\n%s%s", out, errs)
+	}
+}
+
 func TestANewFeedOnConnectAndStrimzi(t *testing.T) {
 	const connector = `{"name": "old-%[1]s-%[2]s", "config": {"connector.class": "org.apache.kafka.connect.mirror.Mirror%[2]sConnector",
 "source.cluster.alias": "old", "target.cluster.alias": %[1]q, "topics": "orders", "topics.exclude": "%[5]s",
@@ -240,7 +258,7 @@ func TestAFailoverGoesToAStandby(t *testing.T) {
 
 	declaration := e.declare("purpose:\n  old->dr: records\n")
 	e.expect(4, `old->dr is for records only.*--flow old:new.*old->dr: standby`, append(failover, declaration, "--flow", "old:dr")...)
-	e.expect(0, `to "new".*clusters = new, dr.*cutover check [^\n]*--flow new:dr`, append(failover, declaration)...)
+	e.expect(0, `to "new".*cutover check [^\n]*--flow new:dr.*clusters = new, dr`, append(failover, declaration)...)
 	e.expectOffsets("new", "billing", "orders=40")
 	e.expectOffsets("dr", "billing", "")
 

@@ -56,8 +56,11 @@ func (r *route) checkFeed(ctx context.Context, ready *Readiness) ([]Obstacle, er
 	if err != nil {
 		return nil, err
 	}
-	if err := change.addTopics(starts); err != nil || len(change.Topics.Missing) == 0 {
+	if err := change.addTopics(starts); err != nil {
 		return nil, problem.Wrap(problem.Usage, err)
+	}
+	if len(change.Topics.Missing) == 0 {
+		return nil, nil
 	}
 	return []Obstacle{r.feedObstacle(change, starts)}, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -127,4 +128,20 @@ func (s *Status) addRecordedGroups(store history.Store, waves []*history.Wave, l
 		s.Groups = append(s.Groups, h.RecordedStatus()...)
 		listed = append(listed, h.Waves...)
 	}
+	s.Groups = withoutPastMoves(s.Groups, live)
+}
+
+// withoutPastMoves leaves out what a group's later move to a third cluster has outdated, unless it is of the pair that is asked about.
+func withoutPastMoves(groups []history.GroupStatus, live mm2.FlowID) []history.GroupStatus {
+	type stay struct{ group, cluster string }
+	leftAt := map[stay]time.Time{}
+	for _, g := range groups {
+		if id := mm2.ParseFlowID(g.Flow); g.Cluster == id.Target {
+			leftAt[stay{g.Group, id.Source}] = g.Since
+		}
+	}
+	return slices.DeleteFunc(groups, func(g history.GroupStatus) bool {
+		id := mm2.ParseFlowID(g.Flow)
+		return id != live && id != live.Reversed() && leftAt[stay{g.Group, g.Cluster}].After(g.Since)
+	})
 }

@@ -19,11 +19,6 @@ type Deployment struct {
 // ThirdClusterTasks returns what the moves leave to do for the clusters that had no part in them.
 func ThirdClusterTasks(moves []CurrentMove, d Deployment) (tasks []Task) {
 	for _, m := range moves {
-		if m.IsFailover() && m.From.Alias == d.Lost && len(d.Listed) > 2 && slices.Contains(d.Listed, d.Lost) {
-			tasks = withTask(tasks, Task{Kind: TaskUnlistCluster, From: d.Lost, To: m.To.Alias})
-		}
-	}
-	for _, m := range moves {
 		// The record of the move outlasts a flow that was removed. Only removing its target too gives that cluster up.
 		others := slices.DeleteFunc(slices.Concat(m.OtherFlows, OtherFlowsOf(d.Model, m.Direction(), m.Topics)), func(o OtherFlow) bool {
 			return !slices.Contains(d.Listed, o.Target) && !slices.Contains(d.Model.ClusterAliases(), o.Target)
@@ -33,6 +28,12 @@ func ThirdClusterTasks(moves []CurrentMove, d Deployment) (tasks []Task) {
 		}
 		for _, t := range FeedTasks(d.Model, m.To.Alias, Set{Groups: m.Groups, Topics: m.ProducedTopics}, others) {
 			tasks = withTask(tasks, t)
+		}
+	}
+	// This comes last, because a new feed takes its settings from the lost cluster's flow.
+	for _, m := range moves {
+		if m.IsFailover() && m.From.Alias == d.Lost && len(d.Listed) > 2 && slices.Contains(d.Listed, d.Lost) {
+			tasks = withTask(tasks, Task{Kind: TaskUnlistCluster, From: d.Lost, To: m.To.Alias})
 		}
 	}
 	return tasks

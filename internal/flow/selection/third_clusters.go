@@ -28,7 +28,7 @@ func DeselectGroupsOfThirdClusters(model *flow.Model) {
 		f.ForgetGroupPartitions()
 		isJudgedByOtherFlow := len(model.Flows) > 1
 		f.SkippedGroups = AppendSkipped(f.SkippedGroups, f, ids, finding.SkippedGroups{
-			Reason:   "groups that run on neither " + f.Source + " nor " + f.Target,
+			Reason:   "groups that this flow does not protect, because they do not run on " + f.Source,
 			IsDetail: isJudgedByOtherFlow,
 		})
 	}
