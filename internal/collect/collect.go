@@ -224,10 +224,11 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 		}
 	})
 	others.Go(func() { c.eachFlow(unselected, func(f *snapshot.Flow) { c.readUnselected(ctx, f) }) })
+	heartbeats := c.shareHeartbeats(ctx, flows)
 	c.eachFlow(flows, func(f *snapshot.Flow) {
 		beside := *f
 		var wg sync.WaitGroup
-		wg.Go(func() { c.readHeartbeat(ctx, &beside) }) // unlike checkpoints and offset syncs, heartbeats can be read in any order
+		wg.Go(func() { c.readHeartbeat(ctx, &beside, heartbeats) }) // unlike checkpoints and offset syncs, heartbeats can be read in any order
 		c.readCheckpoints(ctx, f)
 		c.readWorker(ctx, f)
 		wg.Wait()

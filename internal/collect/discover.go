@@ -378,7 +378,7 @@ func heartbeatAliases(ctx context.Context, p ClusterPair, dst topicIndex) map[st
 	}
 	// Ignore errors: there are other ways to find the aliases.
 	if topic, err := topiccache.FirstPartitionOf(ctx, p.Target, mm2.HeartbeatsTopic); err == nil {
-		_ = readRecentHeartbeats(ctx, p.InternalTopics.Records, topic, func(h mm2.Heartbeat) { out[h.Source] = h.Target })
+		_ = readRecentHeartbeats(ctx, p.InternalTopics.Records, topic, recentHeartbeats, func(h mm2.Heartbeat) { out[h.Source] = h.Target })
 	}
 	return out
 }
