@@ -16,14 +16,20 @@ func rowsOf(r *finding.Report) []Row {
 	for i := range r.Groups {
 		g := &r.Groups[i]
 		isListed[g.Group] = true
-		if cause := causes.of(g); cause != nil || !g.IsPastMove {
-			t.add(rowOfGroup(g, cause), g.NotArriving)
-		}
+		t.add(rowOfGroup(g, causes.of(g)), g.NotArriving)
 	}
+	hasThirdCluster := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Standby != "" })
 	for i := range r.Findings {
 		if f := &r.Findings[i]; f.Severity > finding.Info && (f.Code == codes.GroupFilteredOut || f.Code == codes.GroupTopicFilteredOut) {
 			row := Row{Case: Case{Flow: f.Flow, Effect: NotSynced, Finding: f}, Harm: HasStopped, State: stateOfFinding(f)}
-			t.addUnlisted(row, groupsOf(f), 0, isListed)
+			if hasThirdCluster { // a row for one standby says nothing about another
+				t.addUnlisted(row, groupsOf(f), 0, t.groupsIn(f.Flow))
+			} else {
+				t.addUnlisted(row, groupsOf(f), 0, isListed)
+			}
+			for _, id := range groupsOf(f) {
+				isListed[id] = true
+			}
 		}
 	}
 	for _, excluded := range r.SkippedGroups {
@@ -111,6 +117,20 @@ func (t *table) add(one Row, notArriving map[kafka.TopicPartition]*finding.Count
 			row.Count.Add(records)
 		}
 	}
+}
+
+// groupsIn returns the groups that have a row in a flow.
+func (t *table) groupsIn(flow string) map[string]bool {
+	groups := map[string]bool{}
+	for _, row := range t.rows {
+		if row.Flow != flow {
+			continue
+		}
+		for _, id := range row.Groups {
+			groups[id] = true
+		}
+	}
+	return groups
 }
 
 // addUnlisted adds a row for those of the groups that have none yet. unnamed counts further ones.

@@ -27,9 +27,7 @@ func describeDeployment(s *snapshot.Snapshot) string {
 		lines = append(lines, fmt.Sprint(f.Name, " ", f.Verdict))
 	}
 	for _, g := range r.Groups {
-		if !g.IsPastMove {
-			lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s %v>%s %s %s", g.Group, g.RunsOn, g.Standby, g.Outcome, g.Code)))
-		}
+		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s %v>%s %s %s", g.Group, g.RunsOn, g.Standby, g.Outcome, g.Code)))
 	}
 	slices.Sort(lines)
 	return string(r.Summary.Verdict) + ": " + strings.Join(lines, "; ")

@@ -10,11 +10,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
-// acrossFlows turns the outcomes along single flows into those of a deployment with a third cluster. Each then says where its
-// group runs, and covers all flows that take the group's records from there to the standby.
-func acrossFlows(model *flow.Model, groups []finding.GroupOutcome) []finding.GroupOutcome {
+// AcrossFlows turns the outcomes along single flows into those of a deployment with a third cluster. Each then says where its
+// group runs, and covers all flows that take the group's records from there to the standby. The worst is first.
+func AcrossFlows(model *flow.Model, groups []finding.GroupOutcome) []finding.GroupOutcome {
 	unprotected := outcomesWithoutStandby(model)
 	if !model.HasThirdCluster() && len(unprotected) == 0 {
 		return groups
@@ -31,8 +32,8 @@ func acrossFlows(model *flow.Model, groups []finding.GroupOutcome) []finding.Gro
 		d.complete(groupInFlow{flows[g.Flow], g.Group})
 	}
 	groups = slices.DeleteFunc(groups, func(g finding.GroupOutcome) bool { return d.isMerged[groupInFlow{flows[g.Flow], g.Group}] })
-	groups = append(groups, unprotected...)
-	markPastMoves(model, groups)
+	groups = withoutPastMoves(model, append(groups, unprotected...))
+	sortGroups(groups)
 	return groups
 }
 
@@ -58,19 +59,34 @@ func (d deployment) complete(key groupInFlow) *finding.GroupOutcome {
 		g.RunsOn = []string{f.Target}
 		return g
 	}
-	g.RunsOn, g.Standby = []string{f.Source}, f.Target
-	if e := residence.ElsewhereOf(f, g.Group); len(e.Feeders) > 0 {
-		g.RunsOn = e.Homes
-		for _, feeder := range e.Feeders {
-			hop := d.complete(groupInFlow{feeder, g.Group})
-			g.IsIdle = g.IsIdle && hop != nil && hop.IsIdle
-			addHop(g, hop)
-		}
+	g.Standby = f.Target
+	switch feeders := residence.ElsewhereOf(f, g.Group).Feeders; {
+	case len(feeders) > 0:
+		d.addFeeders(g, feeders)
+	case len(residence.UnreadHomes(f, g.Group)) == 0:
+		g.RunsOn = []string{f.Source}
 	}
 	if d.addDetours(f, g); g.Outcome == finding.OutcomeResumes {
 		g.Text = outcomeText(g, &finding.PartitionResult{})
 	}
 	return g
+}
+
+// addFeeders leaves open where the group runs unless all earlier hops were judged, since any cluster may only pass its offsets on.
+func (d deployment) addFeeders(g *finding.GroupOutcome, feeders []*flow.Flow) {
+	var homes []string
+	areKnown := true
+	for _, feeder := range feeders {
+		hop := d.complete(groupInFlow{feeder, g.Group})
+		g.IsIdle = g.IsIdle && hop != nil && hop.IsIdle
+		addHop(g, hop)
+		if areKnown = areKnown && hop != nil && len(hop.RunsOn) > 0; areKnown {
+			homes = append(homes, hop.RunsOn...)
+		}
+	}
+	if areKnown {
+		g.RunsOn = sorted.Set(homes)
+	}
 }
 
 func (d deployment) addDetours(f *flow.Flow, g *finding.GroupOutcome) {
@@ -97,16 +113,26 @@ func (d deployment) addDetours(f *flow.Flow, g *finding.GroupOutcome) {
 func addHop(g, hop *finding.GroupOutcome) {
 	if hop == nil {
 		g.Duplicates = g.Duplicates.Plus(nil)
-	} else {
-		g.Duplicates, g.Skipped = g.Duplicates.Plus(hop.Duplicates), g.Skipped.Plus(hop.Skipped)
-		g.Unreplicated, g.AssumesRepeats = g.Unreplicated.Plus(hop.Unreplicated), g.AssumesRepeats || hop.AssumesRepeats
+		return
 	}
-	if hop != nil && isWorse(hop, g) {
-		own := *g
+	own := *g
+	if isWorse(hop, g) {
 		*g = *hop
 		g.Flow, g.RunsOn, g.Standby, g.Partitions, g.Affected = own.Flow, own.RunsOn, own.Standby, own.Partitions, min(hop.Affected, own.Partitions)
-		g.Duplicates, g.Skipped, g.Unreplicated = own.Duplicates, own.Skipped, own.Unreplicated
 		g.Text, g.DecidingFlow = hop.Text+" (in "+hop.Flow+")", cmp.Or(hop.DecidingFlow, hop.Flow)
+		keepOwnFault(g, own)
+	}
+	g.Duplicates, g.Skipped = own.Duplicates.Plus(hop.Duplicates), own.Skipped.Plus(hop.Skipped)
+	g.Unreplicated, g.AssumesRepeats = own.Unreplicated.Plus(hop.Unreplicated), own.AssumesRepeats || hop.AssumesRepeats
+}
+
+// keepOwnFault keeps a worse outcome of an earlier hop, such as a wait, from hiding what is wrong with this one.
+func keepOwnFault(g *finding.GroupOutcome, own finding.GroupOutcome) {
+	if g.Code == "" && own.Code != "" {
+		g.Code, g.DecidingFlow, g.IsStopped, g.IsOnlyStopped = own.Code, own.DecidingFlow, own.IsStopped, own.IsOnlyStopped
+	}
+	if slices.Contains(finding.Stops, own.Holdup) {
+		g.Holdup = own.Holdup
 	}
 }
 
@@ -141,17 +167,16 @@ func outcomesWithoutStandby(model *flow.Model) (groups []finding.GroupOutcome) {
 	return groups
 }
 
-// markPastMoves finds the moves that have gone well, and of whose groups another outcome says what protects them now.
-func markPastMoves(model *flow.Model, groups []finding.GroupOutcome) {
+// withoutPastMoves drops the moves that have gone well, if another outcome says what protects their groups now.
+func withoutPastMoves(model *flow.Model, groups []finding.GroupOutcome) []finding.GroupOutcome {
 	homes := map[string][]string{}
 	for _, g := range groups {
 		if !g.Moved {
 			homes[g.Group] = append(homes[g.Group], g.RunsOn...)
 		}
 	}
-	for i := range groups {
-		g := &groups[i]
+	return slices.DeleteFunc(groups, func(g finding.GroupOutcome) bool {
 		isNewHome := func(home string) bool { return model.IsSameCluster(home, g.RunsOn[0]) }
-		g.IsPastMove = g.Moved && g.Outcome == finding.OutcomeResumes && g.Code == "" && slices.ContainsFunc(homes[g.Group], isNewHome)
-	}
+		return g.Moved && g.Outcome == finding.OutcomeResumes && g.Code == "" && slices.ContainsFunc(homes[g.Group], isNewHome)
+	})
 }

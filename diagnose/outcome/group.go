@@ -23,7 +23,6 @@ func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.Group
 			g.Code = cmp.Or(g.Code, codes.GroupHomeUnknown.String())
 		}
 	}
-	groups = acrossFlows(model, groups)
 	sortGroups(groups)
 	return groups
 }
@@ -33,7 +32,6 @@ func WorstOfEachGroup(outcomes []finding.GroupOutcome) (worst []finding.GroupOut
 	at := map[string]int{}
 	for _, g := range outcomes {
 		switch i, isSeen := at[g.Group]; {
-		case g.IsPastMove:
 		case !isSeen:
 			at[g.Group], worst = len(worst), append(worst, g)
 		case g.Outcome != worst[i].Outcome:

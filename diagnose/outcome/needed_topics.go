@@ -58,7 +58,9 @@ func arrivesByOtherFlow(row flow.GroupPartition) bool {
 		isFromSameSource := other.Source == f.Source && other.IsReplicatedTopic(row.Topic)
 		// Where names are kept, the producers may have moved with the group, and their records reach no former home.
 		hasLeftOrigin := original == row.Topic && residence.ElsewhereOf(other, row.Group).HasLeft()
-		isFromOrigin := other.Source != f.Source && isReplica && other.Src.Topic(original) != nil && other.IsReplicatedTopic(original)
+		// --flow leaves the origin unread, but a prefix names it.
+		isOnOrigin := other.Src.Topic(original) != nil || original != row.Topic && other.Src.LookupTopic(original).Unknown()
+		isFromOrigin := other.Source != f.Source && isReplica && isOnOrigin && other.IsReplicatedTopic(original)
 		return other.Whole() != f.Whole() && (isFromSameSource || isFromOrigin && !hasLeftOrigin)
 	}
 	isServedElsewhere := row.SyncSummary().Absent() && row.TargetOffset().ValueOr(0) > 0

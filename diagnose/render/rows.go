@@ -43,7 +43,7 @@ func (p *printer) rowTables() (tables []rowTable) {
 			if lead := p.answer.Lead; lead != nil && lead.Flow != "" { // the headline names that one
 				namesFlow = rows[i].Flow != lead.Flow
 			}
-			table.Rows = append(table.Rows, p.rowView(&rows[i], namesFlow && rows[i].RunsOn == ""))
+			table.Rows = append(table.Rows, p.rowView(&rows[i], namesFlow && p.describePlace(&rows[i]) == ""))
 		}
 		if p.answer.Lead != nil || p.answer.Stop != nil {
 			table.Rows = mergeFineRows(table.Rows)
@@ -89,8 +89,10 @@ func (p *printer) rowView(row *answer.Row, namesFlow bool) rowView {
 // describePlace is empty with two clusters, where the headline names both.
 func (p *printer) describePlace(row *answer.Row) string {
 	switch {
-	case row.RunsOn == "":
+	case row.RunsOn == "" && row.Standby == "":
 		return ""
+	case row.RunsOn == "":
+		return "to " + p.clean(row.Standby) + ": "
 	case row.Standby == "":
 		return "on " + p.clean(row.RunsOn) + ": "
 	}

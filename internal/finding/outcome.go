@@ -163,13 +163,12 @@ type GroupOutcome struct {
 	Text    string `json:"text"` // one-sentence summary
 	Stalled bool   `json:"-"`    // a partition is waiting for MirrorMaker 2, which shows no progress
 	// RunsOn and Standby are set only in a deployment with a third cluster. The outcome and the counts then cover all flows
-	// from the first to the second, of which Flow is the last. Standby is empty if the group has none.
+	// from the first to the second, of which Flow is the last. Standby is empty if the group has none, and RunsOn if
+	// that depends on a cluster or flow which was not read.
 	RunsOn  []string `json:"runsOn,omitempty"`
 	Standby string   `json:"standby,omitempty"`
 	// DecidingFlow is the flow in which Outcome and Code arise, if that is not Flow.
 	DecidingFlow string `json:"decidingFlow,omitempty"`
-	// IsPastMove means that the group has moved along Flow, and that another outcome is about its new home.
-	IsPastMove bool `json:"-"`
 	// AssumesRepeats is set if ResumePoint.AssumesRepeats is set for any partition of the group.
 	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Moved means that the group has left the source and continued on the target.

@@ -58,6 +58,7 @@ func Of(d *causes.Diagnosis, o Options) *finding.Report {
 	for i := range r.Groups {
 		coverByStop(&r.Groups[i], d.StopOf(r.Groups[i].Flow))
 	}
+	r.Groups = outcome.AcrossFlows(model, r.Groups)
 	addRecordsOfFlows(r, d, topics)
 	describeReplication(r)
 	summarize(model, r)

@@ -58,9 +58,8 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	}
 	worst := groups[0]
 	s.Outcome = worst.Outcome
-	current := where(r.Groups, func(g finding.GroupOutcome) bool { return !g.IsPastMove })
-	resume := "would resume correctly on " + targetOf(current)
-	if len(groups) == 1 && targetOf(current) != targetOf(groups) {
+	resume := "would resume correctly on " + targetOf(r.Groups)
+	if len(groups) == 1 && targetOf(r.Groups) != targetOf(groups) {
 		resume = "would resume correctly on each standby"
 	}
 	counts := outcome.ResumeCountsText(r.Groups...)
@@ -170,25 +169,12 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 	s.Headline, s.Text = s.Headline+limits, s.Text+limits
 	for _, f := range model.Flows {
 		addRemark(s, describeSharedGroups(f, r.Groups))
+		addRemark(s, describeUnselectedFeeders(f, r.Groups))
+		addRemark(s, describeUnreadHomes(f, r.Groups))
 	}
 	if len(onBoth) > 0 && s.ExpectedGroups > 0 {
 		addRemark(s, "on both clusters by design, and not checked: "+list(onBoth))
 	}
-}
-
-// describeSharedGroups says why groups of several regions need cutover, or returns "".
-func describeSharedGroups(f *flow.Flow, groups []finding.GroupOutcome) string {
-	var ids []string
-	for _, g := range groups {
-		if g.Flow == f.Name() && f.SharingOf(g.Group) == flow.SharedAndRunning {
-			ids = append(ids, g.Group)
-		}
-	}
-	if len(ids) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%s writes checkpoints for %s, but cannot sync offsets while the consumers of another source run on %s",
-		f.Name(), flow.JoinTruncated(sorted.Set(ids), 3), f.Target)
 }
 
 // qualifyUnconfirmedResume keeps the headline from promising more than the verdict does, or that nothing is skipped

@@ -23,6 +23,10 @@ func DetourOf(row flow.GroupPartition) (Detour, bool) {
 	if row.Part < 0 || !model.HasThirdCluster() || f.IsReplicatedTopic(row.Topic) {
 		return Detour{}, false
 	}
+	// Without a flow that protects the group on its home, it has no standby, whatever records that gets.
+	if !HasStandby(model, f.Source, row.Group) {
+		return Detour{}, false
+	}
 	for _, other := range model.FlowsInto(f.Target) {
 		original, isReplica := other.SourceTopicOf(row.Topic)
 		// Under one name, the home's topic has records of its own, which the former home never gets.

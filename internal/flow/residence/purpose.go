@@ -73,7 +73,8 @@ func IsJudgedByRecordsAlone(f *flow.Flow) bool {
 }
 
 // ApplyPurposes deselects the group partitions that no longer matter: all of a retired flow, and in a flow for records alone
-// those of the groups that are neither named nor expected. Call it after selection.Apply.
+// those of the groups that are neither named nor expected. A named group that has a standby on a third cluster is judged only
+// there. Call it after selection.Apply.
 func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string) bool) {
 	for _, f := range model.Flows {
 		isForRecords := PurposeOf(f).IsOptedOutOfOffsets()
@@ -85,11 +86,19 @@ func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string
 			isUnexpected := func(row flow.GroupPartition) bool { return !isExpected(f, row.Group) }
 			f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isUnexpected)
 			f.ReturnedPartitions, f.GroupsOfTarget, f.GroupsOfBoth, f.SkippedGroups = nil, nil, nil, nil
+		case isForRecords && !model.IsForMove && model.HasThirdCluster():
+			isProtected := func(row flow.GroupPartition) bool { return isJudgedForStandby(model, row.Group) && !isExpected(f, row.Group) }
+			f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isProtected)
 		default:
 			continue
 		}
 		f.ForgetGroupPartitions()
 	}
+}
+
+// isJudgedForStandby reports whether a selected flow to a standby has partitions of the group.
+func isJudgedForStandby(model *flow.Model, group string) bool {
+	return slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return LeadsToStandby(f) && len(f.PartitionsOfGroup(group)) > 0 })
 }
 
 // HasNoCommits reports whether a complete list of the source's groups shows no committed offset in any topic.

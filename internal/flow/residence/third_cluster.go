@@ -52,7 +52,7 @@ func feedersOf(f *flow.Flow, group string, passed []string) (feeders []*flow.Flo
 			original, isReplica := in.SourceTopicOf(topic)
 			return isReplica && in.IsReplicatedTopic(original) && mayConsumeOnSource(in, group, original)
 		}
-		if !isPassed && syncsTowardsStandby(in, group) && f.ConsumesSourceTopic(group, bringsTopic) {
+		if !isPassed && hasBroughtOffsets(in, group) && f.ConsumesSourceTopic(group, bringsTopic) {
 			feeders = append(feeders, in)
 		}
 	}
@@ -63,13 +63,17 @@ func mayConsumeOnSource(f *flow.Flow, group, topic string) bool {
 	return flow.LookupGroup(f.Src, group).Unknown() || f.ConsumesSourceTopic(group, func(other string) bool { return other == topic })
 }
 
-// syncsTowardsStandby reports whether the group's offsets on the target are the flow's work, and not that of consumers there.
-func syncsTowardsStandby(f *flow.Flow, group string) bool {
-	isSynced := f.IsGroupOffsetSyncOn() != tristate.No && !f.GroupFilterDecision(group).IsExcluded() && LeadsToStandby(f)
-	r := Of(f, group)
-	isAtHomeOnSource := r.Home == OnSource && (f.Src.GroupHasMembers(group) || r.Assigned.Home == OnSource || !f.Dst.GroupHasConsumed(group))
-	hasNeverArrived := r.Home == HomeUnknown && r.Assigned.Home != OnTarget && !f.Dst.GroupHasConsumed(group)
-	return isSynced && (isAtHomeOnSource || hasNeverArrived)
+// hasBroughtOffsets reports whether the group's offsets on the target are the flow's work, and not that of consumers there. They
+// stay so if the flow no longer syncs them.
+func hasBroughtOffsets(f *flow.Flow, group string) bool {
+	r, hasRunOnTarget := Of(f, group), f.Dst.GroupHasConsumed(group)
+	isAtHomeOnSource := r.Home == OnSource && (f.Src.GroupHasMembers(group) || r.Assigned.Home == OnSource || !hasRunOnTarget)
+	hasNeverArrived := r.Home == HomeUnknown && r.Assigned.Home != OnTarget && !hasRunOnTarget
+	return LeadsToStandby(f) && (isAtHomeOnSource || hasNeverArrived) && (syncsOffsetsOf(f, group) || !hasRunOnTarget)
+}
+
+func syncsOffsetsOf(f *flow.Flow, group string) bool {
+	return f.IsGroupOffsetSyncOn() != tristate.No && !f.GroupFilterDecision(group).IsExcluded()
 }
 
 // homesBeyond follows the feeders of a flow to the clusters at which they begin.
@@ -108,6 +112,20 @@ func departureToThirdCluster(f *flow.Flow, group string) Elsewhere {
 		}
 	}
 	return Elsewhere{}
+}
+
+// UnreadHomes returns the standbys of the flow's source whose groups were not read, if the group may have moved there. A group that
+// was moved without cutover leaves the same offsets on the source as a job that is stopped.
+func UnreadHomes(f *flow.Flow, group string) (aliases []string) {
+	if r := Of(f, group); r.Runs.Includes(OnSource) || r.Assigned.Home == OnSource || !f.Src.GroupHasConsumed(group) {
+		return nil
+	}
+	for _, out := range f.Model.FlowsFrom(f.Source) {
+		if out.Dst.Groups().Unknown() && LeadsToStandby(out) {
+			aliases = append(aliases, out.Target)
+		}
+	}
+	return aliases
 }
 
 // assignedElsewhere returns the third cluster on which the history or a declaration has the group, or "".
@@ -184,7 +202,7 @@ func IsJudgedAlong(f *flow.Flow, group string) bool {
 	e := ElsewhereOf(f, group)
 	lacksOwnFlow := func(home string) bool {
 		return !slices.ContainsFunc(f.Model.FlowsBetween(home, f.Target), func(direct *flow.Flow) bool {
-			return syncsTowardsStandby(direct, group) && direct.ConsumesSourceTopic(group, direct.IsReplicatedTopic)
+			return syncsOffsetsOf(direct, group) && hasBroughtOffsets(direct, group) && direct.ConsumesSourceTopic(group, direct.IsReplicatedTopic)
 		})
 	}
 	return len(e.Homes) == 0 || !e.HasLeft() && slices.ContainsFunc(e.Homes, lacksOwnFlow)
