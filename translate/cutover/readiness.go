@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
@@ -47,10 +48,12 @@ type Readiness struct {
 	// them.
 	UnconsumedTopics []string `json:"unconsumedTopics,omitempty"`
 	// Subscriptions says what the groups must consume on the target, if topics have other names there.
-	Subscriptions []Subscription        `json:"subscriptions,omitempty"`
-	Offsets       *history.Offsets      `json:"offsets,omitempty"`  // of a plan made now
-	Failover      *FailoverCost         `json:"failover,omitempty"` // nil unless the flow was diagnosed
-	LastLag       *history.LastKnownLag `json:"lastKnownLag,omitempty"`
+	Subscriptions []Subscription `json:"subscriptions,omitempty"`
+	// Staying says what the groups must still consume on the source, for the third clusters from which they have come too.
+	Staying  []Subscription        `json:"staying,omitempty"`
+	Offsets  *history.Offsets      `json:"offsets,omitempty"`  // of a plan made now
+	Failover *FailoverCost         `json:"failover,omitempty"` // nil unless the flow was diagnosed
+	LastLag  *history.LastKnownLag `json:"lastKnownLag,omitempty"`
 	// MissingACLs are the permissions that the applications have on the source, and lack on the target.
 	MissingACLs      access.Gaps `json:"missingAcls,omitempty"`
 	HasUncheckedACLs bool        `json:"uncheckedAcls,omitempty"` // a note says which
@@ -65,12 +68,18 @@ type Readiness struct {
 	plan           *plan.Plan
 	inventory      *saved.Inventory // nil if the source is lost
 	usesReturnFlow bool
+	otherFlows     []history.OtherFlow
 	noteKinds      map[string]NoteKind
 }
 
 // IsFailover reports whether the check is that of a real failover. That of a drill is made without the source too.
 func (r *Readiness) IsFailover() bool {
 	return history.KindOfNewMove(r.From.Lost, r.IsDrill) == history.Failover
+}
+
+// AwaitsFeed reports whether the check has ended at the flow, which must first take the place of another into the target.
+func (r *Readiness) AwaitsFeed() bool {
+	return slices.ContainsFunc(r.Obstacles, func(o Obstacle) bool { return o.setsUpFeed })
 }
 
 // BlockedGroups returns the groups that keep a failover from moving the others, sorted. It returns nil if there are no

@@ -20,11 +20,16 @@ type noTargetPartition struct{ *rowDraft }
 // addRow adds a row, which is one group's offset in one partition, to g and returns it. It returns nil if the topic is
 // excluded, or is repartitioned and so left to addRepartitionedRows.
 func (p *drafter) addRow(g *groupDraft, from sourceOffset) *rowDraft {
+	at := rowKey{g.group.Group, from.topic, from.partition}
 	switch topicRoute := p.route(from.topic); {
+	case p.sel.Move.leavesOut(at.group, at.topic), topicRoute.isParallel && p.isOnlySyncedToSource(at):
+		p.exclude(topicOfOtherPart, g.group.Group)
+		return nil
 	case topicRoute.isExcluded():
 		p.exclusions[topicRoute.exclusion] = append(p.exclusions[topicRoute.exclusion], g.group.Group)
 		if topicRoute.omitsRecords() {
 			p.dropped[from.topic] = append(p.dropped[from.topic], g.group.Group)
+			p.noteDropped(g, from.topic)
 		}
 		return nil
 	case topicRoute.syncs.Replication.IsRepartitioned:
