@@ -197,7 +197,8 @@ func HasStandby(model *flow.Model, home, group string) bool {
 	})
 }
 
-// IsJudgedAlong is false if the group has left the flow's source, or if each of its homes has a flow of its own to the same target.
+// IsJudgedAlong is false if the group has left the flow's source. For one that lives further upstream, it is also false if the flow
+// passes on none of its topics, or if each of its homes has a flow of its own to the same target.
 func IsJudgedAlong(f *flow.Flow, group string) bool {
 	e := ElsewhereOf(f, group)
 	lacksOwnFlow := func(home string) bool {
@@ -205,5 +206,5 @@ func IsJudgedAlong(f *flow.Flow, group string) bool {
 			return syncsOffsetsOf(direct, group) && hasBroughtOffsets(direct, group) && direct.ConsumesSourceTopic(group, direct.IsReplicatedTopic)
 		})
 	}
-	return len(e.Homes) == 0 || !e.HasLeft() && slices.ContainsFunc(e.Homes, lacksOwnFlow)
+	return len(e.Homes) == 0 || !e.HasLeft() && hasReplicatedFor(f, group) && slices.ContainsFunc(e.Homes, lacksOwnFlow)
 }
