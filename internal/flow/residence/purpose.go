@@ -87,7 +87,9 @@ func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string
 			f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isUnexpected)
 			f.ReturnedPartitions, f.GroupsOfTarget, f.GroupsOfBoth, f.SkippedGroups = nil, nil, nil, nil
 		case isForRecords && !model.IsForMove && model.HasThirdCluster():
-			isProtected := func(row flow.GroupPartition) bool { return isJudgedForStandby(model, row.Group) && !isExpected(f, row.Group) }
+			isProtected := func(row flow.GroupPartition) bool {
+				return isJudgedForStandby(model, row.Group) && !isExpected(f, row.Group)
+			}
 			f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isProtected)
 		default:
 			continue
