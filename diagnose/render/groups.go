@@ -60,9 +60,9 @@ func (p *printer) rowsByGroup() map[[2]string]*answer.Row {
 	return rows
 }
 
-// codeSuffix returns the code of a row's finding in parentheses, or "". A past move has no row.
+// codeSuffix returns the code of a row's finding in parentheses, or "".
 func codeSuffix(row *answer.Row) string {
-	if row == nil || row.Finding == nil {
+	if row.Finding == nil {
 		return ""
 	}
 	return " (" + row.Finding.CodeText + ")"
