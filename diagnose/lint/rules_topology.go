@@ -120,19 +120,19 @@ func (p twoPaths) lastFlows() flowPair {
 }
 
 func (p twoPaths) describe() draft {
-	last, labels := p.lastFlows(), labelsOf(p.flows()...)
+	last, labels := p.second[len(p.second)-1], labelsOf(p.flows()...) // of the longer path, whatever the order of the files
 	first, second := labels[:len(p.first)], labels[len(p.first):]
 	return draft{
 		slug:       slugs.RecordsArriveTwice,
 		formerSlug: slugs.IdentityFanIn,
 		severity:   finding.Warning,
-		at:         last.second.policyLocation(),
-		flow:       last.second.Name(),
+		at:         last.policyLocation(),
+		flow:       last.Name(),
 		namedFlows: namesOf(p.flows()...),
 		cause: fmt.Sprintf("Records of %s reach the same topics on %s twice: through %s, and through %s. All of these flows keep "+
-			"topic names.", p.first[0].Source, last.second.Target, joinWithAnd(first), joinWithAnd(second)),
+			"topic names.", p.first[0].Source, last.Target, joinWithAnd(first), joinWithAnd(second)),
 		consequence: "Each record is stored twice, and both flows commit their own offsets for a group.",
-		fixes: last.second.setup.textOnlyFix("Replicate each topic through only one of %s and %s at a time. Keep the one from the "+
+		fixes: last.setup.textOnlyFix("Replicate each topic through only one of %s and %s at a time. Keep the one from the "+
 			"cluster on which its producers run. A flow that starts later begins at the start of each topic, unless it is given "+
 			"source offsets (MM2D-407).", first[len(first)-1], second[len(second)-1]),
 	}

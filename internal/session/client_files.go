@@ -64,10 +64,8 @@ func (o *Config) isAssigned(path string, flows []snapshot.Flow) bool {
 // meaning of a command line.
 func flowsThatNameSides(selected []snapshot.Flow, alias string) []snapshot.Flow {
 	var all, forward []snapshot.Flow
-	for _, f := range flow.NewModel(&snapshot.Snapshot{Flows: selected}).Flows {
-		if f.Source != alias && f.Target != alias {
-			continue
-		}
+	ofCluster := slices.DeleteFunc(slices.Clone(selected), func(f snapshot.Flow) bool { return f.Source != alias && f.Target != alias })
+	for _, f := range flow.NewModel(&snapshot.Snapshot{Flows: ofCluster}).Flows {
 		if all = append(all, *f.Flow); !residence.MayBeReturnFlow(f) {
 			forward = append(forward, *f.Flow)
 		}
