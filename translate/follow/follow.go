@@ -104,9 +104,9 @@ type Follower struct {
 
 	isTwoWay bool
 	pair     *flow.Flow // the flow with the groups that were last located
-	// flowsWithMoves are the flows of base, with the history of cutover as it was at movesReadAt.
-	flowsWithMoves []snapshot.Flow
-	movesReadAt    time.Time
+	// These are the flows of base, with the history of cutover as it was at movesReadAt.
+	flowsWithMoves, unselectedWithMoves []snapshot.Flow
+	movesReadAt                         time.Time
 	// readableSince is when the polls began to succeed. It is zero during an outage.
 	readableSince time.Time
 	// namedOnTarget has the values of --group that the opposite flow's follower looks after.

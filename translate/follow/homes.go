@@ -163,7 +163,7 @@ func (f *Follower) addMoves(s *snapshot.Snapshot, now time.Time) {
 	if f.config.AddMoves != nil {
 		f.config.AddMoves(s)
 	}
-	f.flowsWithMoves, f.movesReadAt = s.Flows, now
+	f.flowsWithMoves, f.unselectedWithMoves, f.movesReadAt = s.Flows, s.UnselectedFlows, now
 }
 
 func describeActivity(protocol string, isRunning bool) wire.GroupDescription {

@@ -57,7 +57,7 @@ func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time
 	})
 	s := f.snapshotWith(sources, targets, now)
 	if f.flowsWithMoves != nil {
-		s.Flows = f.flowsWithMoves
+		s.Flows, s.UnselectedFlows = f.flowsWithMoves, f.unselectedWithMoves
 	}
 	return planner.NewDraft(s, sel)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -16,18 +17,24 @@ func (h *History) ArrivalsOn(alias string) map[string]planner.Arrival {
 		if !hasMoved || last.To.Alias != alias {
 			continue
 		}
-		arrival := planner.Arrival{Time: last.Times.Written.UnixMilli(), Offsets: map[kafka.TopicPartition]int64{}}
-		if planned := h.PlanOf(last).Group(id); planned != nil {
-			for i := range planned.Rows {
-				if row := &planned.Rows[i]; row.HasAcceptedOffset() {
-					arrival.Offsets[row.TargetPartition()] = *row.TargetOffset
-				}
-			}
-		}
-		arrivals[id] = arrival
+		arrivals[id] = planner.Arrival{Time: last.Times.Written.UnixMilli(), Offsets: targetOffsetsOf(h.PlanOf(last).Group(id))}
 	}
 	h.addOffsetsOfDrills(arrivals, alias)
 	return arrivals
+}
+
+// targetOffsetsOf returns the offsets that a move has set for a group. planned is nil if the move's plan cannot be read.
+func targetOffsetsOf(planned *plan.Group) map[kafka.TopicPartition]int64 {
+	offsets := map[kafka.TopicPartition]int64{}
+	if planned == nil {
+		return offsets
+	}
+	for i := range planned.Rows {
+		if row := &planned.Rows[i]; row.HasAcceptedOffset() {
+			offsets[row.TargetPartition()] = *row.TargetOffset
+		}
+	}
+	return offsets
 }
 
 // addOffsetsOfDrills adds the offsets that each group's last drill has read on a cluster.

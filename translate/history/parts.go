@@ -59,6 +59,7 @@ func (h *History) partOf(group, source string, pairs []*History) planner.Part {
 	})
 	if part.Host == source {
 		part.Departure = stayBefore(last, h.PlanOf(last).Group(group)).Departure
+		part.Arrival = targetOffsetsOf(h.PlanOf(last).Group(group))
 	}
 
 	// A move that is no way back takes all parts along.

@@ -37,6 +37,7 @@ type Options struct {
 	SourceLost    bool               // the source is never contacted
 	SavedSnapshot *snapshot.Snapshot // with SourceLost: a snapshot taken while the source was reachable; may be nil
 	EarlierState  statefile.Flows    // without SourceLost: shows which target topics were recreated; may be nil
+	OtherStates   statefile.Flows    // with SourceLost: all flows of the state file; may be nil
 
 	NoRecords   bool             // use offset syncs only, and fetch no user records
 	ByContent   bool             // find target topics and offsets by comparing records; works with any replicator
@@ -164,7 +165,7 @@ func (p *Planner) fillSelection(sel *planner.Selection) {
 	}
 	sel.ConsumedOnTarget = p.opts.ConsumedOnTarget.along(direction)
 	sel.NeedsReplica, sel.Ignored = outcome.NeedsReplica, p.opts.Ignored
-	sel.EarlierState = p.opts.EarlierState.Pick(sel.Flow)
+	sel.EarlierState, sel.OtherStates = p.opts.EarlierState.Pick(sel.Flow), p.opts.OtherStates
 	sel.TranslatesReturnedTopics = p.session.IsLive() && !p.opts.NoRecords && p.opts.SavedSnapshot == nil
 	sel.TranslatesChainedTopics = sel.TranslatesReturnedTopics
 }

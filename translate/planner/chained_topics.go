@@ -7,11 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/topology"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // A chained topic is one that the source has from a third cluster, such as "old.orders" on new. The target may get its records
@@ -21,7 +19,8 @@ import (
 // chainedRoute chooses the one topic in which a chained topic's consumers go on. throughSource is its route along the plan's flow.
 func (p *drafter) chainedRoute(topic string, throughSource route) route {
 	parallel := p.parallelReplicaOf(topic)
-	arrives := throughSource.hasTarget() && !p.to.LookupTopic(throughSource.target).Absent()
+	// Where the flow has no replica of its own, throughSource has the name from the state file, which may be the parallel one.
+	arrives := throughSource.hasTarget() && throughSource.target != parallel && !p.to.LookupTopic(throughSource.target).Absent()
 	switch {
 	case p.sel.TopicMap[topic] != "", arrives && !p.outlastsSource(topic, parallel):
 		return throughSource
@@ -76,7 +75,16 @@ func (in *inputs) flowInto(targetTopic string) *flow.Flow {
 func (p *drafter) isOnlySyncedToSource(at rowKey) bool {
 	isAskedFor := p.sel.Move != nil || p.sel.namesTopic(at.topic) || p.sel.givesOffsets()
 	g := p.from.Group(at.group) // follow knows its protocol type, but not its state
-	return !isAskedFor && !p.sel.SourceLost && g != nil && g.ProtocolType == "" && !p.isSeenToConsume(at)
+	return !isAskedFor && !p.sel.SourceLost && g != nil && g.ProtocolType == "" && !p.isSeenToConsume(at) && !p.hasComeToSource(g)
+}
+
+// hasComeToSource reports whether a group has moved to the source, although it may not have run there yet. The history
+// says so, or the group has an offset in one of the source's own topics, which no third cluster's flow would have synced.
+func (p *drafter) hasComeToSource(g *snapshot.Group) bool {
+	hasBroughtIt := func(f *flow.Flow) bool { return f.IsRecordedOnTarget(g.ID) }
+	isInOwnTopic := func(o snapshot.CommittedOffset) bool { return p.lineage.FeederOf(p.from.Alias, o.Topic) == "" }
+	isRecorded := slices.ContainsFunc(p.flow.Model.FlowsInto(p.from.Alias), hasBroughtIt)
+	return isRecorded || slices.ContainsFunc(g.Offsets.OrZero(), isInOwnTopic)
 }
 
 // isSeenToConsume reports whether a group subscribes to a source topic, or a consumer has made its commit in a partition.
@@ -101,38 +109,4 @@ func (p *drafter) addGroupsOfChainedTopics(seen map[string]bool) {
 			p.draft.groups = append(p.draft.groups, p.newGroup(id, kafka.TypeClassic))
 		}
 	}
-}
-
-// aboveOriginCheckpoint raises a choice at the log start of a parallel replica. The group has consumed the stream on its
-// origin before it moved to the source, and the flow from that origin has checkpointed how far.
-func (d *Draft) aboveOriginCheckpoint(x *rowDraft, t *TranslationResult, c *choice) *choice {
-	row := x.row
-	f := d.flowInto(row.TargetTopic)
-	if f == nil {
-		return c
-	}
-	stream := d.lineage.StreamOf(d.to.Alias, row.TargetTopic)
-	last := f.CheckpointFor(x.groupID(), row.TargetTopic, row.Partition)
-	left, hasLeft := d.sel.Move.Parts.departureFrom(x.groupID(), stream, row.Partition, d.from.Alias)
-	if last == nil || !hasLeft || f.Source != stream.Cluster || last.Upstream > left.Offset || last.Downstream <= c.offset.Value() {
-		return c
-	}
-
-	evidence := f.CheckpointEvidence(stream.Topic, row.Partition)
-	evidence.TargetEnd = row.TargetLogEnd
-	if evidence.Trust(last.Downstream, last.Time) == checkpoint.MaySkip || last.Downstream > row.TargetLogEnd {
-		return c
-	}
-	earlier := proof.LogStart(row.TargetLog()).Stored().AssumingUpTo(last.Downstream, proof.AssumeCheckpointRight)
-	safe, isSafe := t.accountOr(row.TargetLog()).Check(0, last.Downstream, earlier)
-	if !isSafe {
-		return c
-	}
-
-	raised := *c
-	raised.offset, raised.proposed, raised.basis = safe, last.Downstream, plan.ByCheckpoint
-	raised.bound = &[2]int64{last.Downstream, row.TargetLogEnd}
-	raised.maxDuplicates = row.TargetLogEnd - last.Downstream
-	raised.evidence = "the checkpoint of " + f.Name() + ", from before the group left " + f.Source
-	return &raised
 }

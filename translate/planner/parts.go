@@ -21,6 +21,8 @@ type Part struct {
 	Topics, ProducerTopics []string
 	// Departure has the offsets at which it left its home. It is nil if they are unknown, or of no use to the move.
 	Departure map[kafka.TopicPartition]Departure
+	// Arrival has the offsets that its move has set on the host. It is nil if Departure is.
+	Arrival map[kafka.TopicPartition]int64
 }
 
 // Parts has the recorded parts by group, apart from those between the two clusters of the present move.
@@ -51,12 +53,14 @@ func (ps Parts) HaveTakenProducersOf(stream topology.Place) bool {
 	return false
 }
 
-// departureFrom returns the offset in a stream at which a group has left the stream's cluster for host.
-func (ps Parts) departureFrom(group string, stream topology.Place, partition int32, host string) (_ Departure, isKnown bool) {
+// departureFrom returns the offset in a stream at which a group has left the stream's cluster for host. row is the group's row in
+// a move that leads on from host. If that shows a rewind since the group's arrival, the departure says nothing.
+func (ps Parts) departureFrom(group string, stream topology.Place, host string, row *plan.Row) (_ Departure, isKnown bool) {
 	for _, p := range ps[group] {
 		if p.Home == stream.Cluster && p.Host == host {
-			left, isKnown := p.Departure[kafka.TopicPartition{Topic: stream.Topic, Partition: partition}]
-			return left, isKnown
+			left, isKnown := p.Departure[kafka.TopicPartition{Topic: stream.Topic, Partition: row.Partition}]
+			wasRewound := row.SourceCommit != nil && row.SourceCommit.Offset < p.Arrival[row.SourcePartition()]
+			return left, isKnown && !wasRewound
 		}
 	}
 	return Departure{}, false

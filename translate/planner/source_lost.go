@@ -53,18 +53,22 @@ func (p *drafter) addLastKnownOffsets() {
 func reliableTranslations(state *statefile.State) map[kafka.TopicPartition][]*statefile.Entry {
 	byPartition := map[kafka.TopicPartition][]*statefile.Entry{}
 	for i := range state.Positions {
-		entry := &state.Positions[i]
-		verdict := entry.Verdict
-		isLocated := verdict.FoundFirstUnconsumed() || verdict == exactness.ExactOnComparedFields
-		isBound := verdict == exactness.Ambiguous || verdict == exactness.DeletedOnTarget || verdict == exactness.AtOffsetSync
-		isChecked := entry.Level == proof.Proved || entry.IsCertified
-		isSafeBound := isBound && isChecked || entry.Obstacle != ""
-		if entry.Target >= 0 && (isLocated || isSafeBound) {
+		if entry := &state.Positions[i]; isReliable(entry) {
 			tp := kafka.TopicPartition{Topic: entry.Topic, Partition: entry.Partition}
 			byPartition[tp] = append(byPartition[tp], entry)
 		}
 	}
 	return byPartition
+}
+
+// isReliable reports whether the target offset of a state file entry skips no record.
+func isReliable(entry *statefile.Entry) bool {
+	verdict := entry.Verdict
+	isLocated := verdict.FoundFirstUnconsumed() || verdict == exactness.ExactOnComparedFields
+	isBound := verdict == exactness.Ambiguous || verdict == exactness.DeletedOnTarget || verdict == exactness.AtOffsetSync
+	isChecked := entry.Level == proof.Proved || entry.IsCertified
+	isSafeBound := isBound && isChecked || entry.Obstacle != ""
+	return entry.Target >= 0 && (isLocated || isSafeBound)
 }
 
 // addLastKnownGroup adds g to the draft, with its last known offset in each of the partitions. A group that is

@@ -68,7 +68,7 @@ func (d *Draft) chooseOrFallBack(x *rowDraft, t *TranslationResult) *choice {
 	case c != nil:
 		return c
 	case x.isParallel && d.sel.Move != nil && d.sel.SourceLost:
-		return d.aboveOriginCheckpoint(x, t, d.fromLogStart(x))
+		return d.fromOrigin(x, t)
 	case x.mayStartAtLogStart(d.sel.SourceLost):
 		return d.fromLogStart(x)
 	}

@@ -2,6 +2,7 @@ package statefile
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
@@ -102,4 +103,18 @@ func (s *State) ReplicatedTo() map[kafka.TopicPartition]lag.Anchor {
 		}
 	}
 	return highest
+}
+
+// Entry returns a group's entry for a source partition, or nil. It needs the sorted Positions of a state that was read.
+func (s *State) Entry(group, topic string, partition int32) *Entry {
+	wanted := Entry{Group: group, Topic: topic, Partition: partition}
+	if i, isFound := slices.BinarySearchFunc(s.Positions, wanted, Entry.compare); isFound {
+		return &s.Positions[i]
+	}
+	return nil
+}
+
+// EndsOf returns the saved log end offsets of an entry's partition, or the zero value.
+func (s *State) EndsOf(e *Entry) LogEnds {
+	return s.Index().Ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}]
 }

@@ -73,6 +73,7 @@ type Options struct {
 
 	ledgers      *fetch.Ledgers  // nil unless a state file is read or saved
 	earlierState statefile.Flows // nil unless a state file is read while the source is reachable
+	otherStates  statefile.Flows // nil unless a state file is read for a lost source
 	snapshotFile string          // stands in for a lost source cluster
 }
 
@@ -144,6 +145,7 @@ func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapsho
 		Ledgers:          o.ledgers,
 		KeepsProgress:    o.SavesState,
 		EarlierState:     o.earlierState,
+		OtherStates:      o.otherStates,
 		SavedSnapshot:    older,
 		FailoversAlong:   o.History.FailoversAlong,
 		ArrivalsOnSource: o.History.ArrivalsOnSource,

@@ -60,6 +60,7 @@ func (o *Options) ReadState() (_ *statefile.State, err error) {
 	case !o.SourceLost:
 		o.KnownStateFile, o.earlierState = cmp.Or(o.KnownStateFile, o.StateIn), saved
 	case len(candidates) == 1:
+		o.otherStates = saved
 		return candidates[0], nil
 	case len(candidates) > 1:
 		return nil, o.lostClusterUnknown(candidates)
