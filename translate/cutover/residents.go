@@ -55,7 +55,7 @@ func (r *route) describeResidents(ids []string) string {
 // noteResidents sets ready.Residents to the residents that the move leaves out, and adds a note on them. Another note
 // names the groups that run on a cluster other than their usual one, as in a failover drill.
 func (r *route) noteResidents(ready *Readiness, view *sourceView) {
-	ids := r.leftOutResidents(view, ready.Groups)
+	ids := slices.DeleteFunc(r.leftOutResidents(view, ready.Groups), r.keepsOffsetsOfThisWave)
 	ready.Residents = ids
 	if len(ids) > 0 {
 		ready.Notes = append(ready.Notes, r.describeResidents(ids))
@@ -65,6 +65,13 @@ func (r *route) noteResidents(ready *Readiness, view *sourceView) {
 			ready.note(away.Message)
 		}
 	}
+}
+
+// keepsOffsetsOfThisWave reports whether a run that sets offsets again passes over a group only because the wave has already
+// moved it. Such a group need not have been started yet.
+func (r *route) keepsOffsetsOfThisWave(group string) bool {
+	last, hasMoved := r.history.LastArrival(group)
+	return r.movesAgain && hasMoved && last.Wave == r.wave
 }
 
 // withResidents adds the groups that live on the target to an error that says that no group is left to move.

@@ -27,6 +27,8 @@ type runner struct {
 
 	drillToEnd    history.DrillToEnd
 	assumedDrills []history.MoveID // the moves that this run calls drills
+
+	thirdClusterCommits map[groupPartition]thirdClusterCommit // as of the last verification
 }
 
 // newRunner connects to the clusters, and takes up the wave's last move if the run continues it.

@@ -19,6 +19,7 @@ import (
 // changed, it also reads MirrorMaker 2's checkpoints to find the cause. It skips that step if all changed groups are in
 // known, the sorted list of those already reported.
 func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*apply.Verification, error) {
+	r.thirdClusterCommits = nil
 	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
 	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 {
 		// Only the checkpoints show whether MirrorMaker 2 did it.
@@ -32,6 +33,9 @@ func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*app
 		return nil, r.to.wrapReadError(err)
 	case v.Refusal != nil:
 		return nil, r.to.wrapReadError(errors.New(v.Refusal.Reason))
+	}
+	if err := r.findThirdClusterCommits(ctx, p, v); err != nil {
+		return nil, r.to.wrapReadError(err)
 	}
 	for _, g := range v.Groups {
 		for _, partition := range g.Partitions {
@@ -125,11 +129,12 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 			continue
 		}
 		for _, partition := range g.Partitions {
-			if isUnexpectedChange(partition, mayBeRaised[g.Group]) {
-				groups = append(groups, g.Group)
-				if reason == "" {
-					reason = r.explainChange(p, g.Group, partition)
-				}
+			commit, isOfThirdCluster := r.thirdClusterCommits[verifiedAt(g.Group, partition)]
+			switch {
+			case commit.maySkip && !r.move.IsDrill():
+				groups, reason = append(groups, g.Group), cmp.Or(reason, partition.Reason)
+			case isUnexpectedChange(partition, mayBeRaised[g.Group] || isOfThirdCluster):
+				groups, reason = append(groups, g.Group), cmp.Or(reason, r.explainChange(p, g.Group, partition))
 			}
 		}
 	}

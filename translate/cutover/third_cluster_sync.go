@@ -1,0 +1,90 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// The target may get a topic's records from a third cluster, as "old.orders" from old->dr. That flow's group offset sync goes
+// on during a move from new, and raises the offsets of the groups that have no members yet.
+
+// thirdClusterCommit is an offset that such a flow has raised to its checkpoint.
+type thirdClusterCommit struct {
+	flow    mm2.FlowID
+	maySkip bool // the group is not known to have consumed all records below it
+}
+
+func verifiedAt(group string, partition apply.PartitionVerification) groupPartition {
+	return groupPartition{group, kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}}
+}
+
+// findThirdClusterCommits sets r.thirdClusterCommits, and corrects the verdicts of those offsets, which would otherwise be taken
+// for the progress of consumers. It reads checkpoints only if an awaited group has advanced in a third cluster's topic.
+func (r *runner) findThirdClusterCommits(ctx context.Context, p *plan.Plan, v *apply.Verification) error {
+	r.thirdClusterCommits = map[groupPartition]thirdClusterCommit{}
+	var model *flow.Model
+	for _, g := range v.Groups {
+		if moved := r.move.Group(g.Group); moved == nil || !r.awaits(moved) || len(g.Members) > 0 {
+			continue
+		}
+		for i := range g.Partitions {
+			partition := &g.Partitions[i]
+			if !r.mayBeSyncedByThirdCluster(*partition) {
+				continue
+			}
+			if model == nil {
+				s := r.sessionFor(r.move.GroupIDs())
+				snap, err := s.TakeSnapshot(ctx)
+				if s.Close(); err != nil {
+					return err
+				}
+				model = flow.NewModel(snap)
+			}
+			if commit, isFound := r.thirdClusterCommitOf(model, p, g.Group, *partition); isFound {
+				r.thirdClusterCommits[verifiedAt(g.Group, *partition)] = commit
+				partition.Verdict, partition.Reason = apply.VerdictOverwrittenByMM2, commit.describe(*partition)
+			}
+		}
+	}
+	return nil
+}
+
+// mayBeSyncedByThirdCluster relies on MirrorMaker 2 committing no leader epoch.
+func (r *runner) mayBeSyncedByThirdCluster(partition apply.PartitionVerification) bool {
+	feeder := r.third().lineage.FeederOf(r.toInfo.Alias, partition.Topic)
+	return feeder != "" && feeder != r.fromInfo.Alias && isAbovePlan(partition) && partition.Found.LeaderEpoch < 0
+}
+
+func (r *runner) thirdClusterCommitOf(
+	model *flow.Model, p *plan.Plan, group string, partition apply.PartitionVerification,
+) (_ thirdClusterCommit, isFound bool) {
+	rows := p.Groups[slices.IndexFunc(p.Groups, func(g plan.Group) bool { return g.Group == group })].Rows
+	at := slices.IndexFunc(rows, func(row plan.Row) bool {
+		return row.TargetTopic == partition.Topic && row.Partition == partition.Partition
+	})
+	for _, f := range model.FlowsInto(r.toInfo.Alias) {
+		// The flow may have written a higher checkpoint since its last sync.
+		if c := f.CheckpointFor(group, partition.Topic, partition.Partition); c != nil && c.Downstream >= partition.Found.Offset {
+			isConsumed := r.third().parts.HaveConsumedUpTo(c, f, r.fromInfo.Alias, &rows[at])
+			return thirdClusterCommit{mm2.FlowID{Source: f.Source, Target: f.Target}, !isConsumed}, true
+		}
+	}
+	return thirdClusterCommit{}, false
+}
+
+func (c thirdClusterCommit) describe(partition apply.PartitionVerification) string {
+	text := fmt.Sprintf("%s has raised its offset in %s-%d from %d to %d",
+		c.flow, partition.Topic, partition.Partition, partition.Planned.Offset, partition.Found.Offset)
+	if c.maySkip {
+		text += ", which may skip records. It will do so again, so first add the group to that flow's groups.exclude, " +
+			"or stop its checkpoint connector"
+	}
+	return text
+}
