@@ -95,7 +95,7 @@ func homesBeyond(f *flow.Flow, group string, passed []string) (homes []string) {
 
 // departureToThirdCluster weighs as Of does: activity outranks the history, and that a declaration.
 func departureToThirdCluster(f *flow.Flow, group string) Elsewhere {
-	if slices.ContainsFunc(f.SourceRowsOf(group), flow.GroupPartition.IsRunningOnSource) && f.Src.IsListed() {
+	if Of(f, group).Runs.Includes(OnSource) {
 		return Elsewhere{}
 	}
 	if home := assignedElsewhere(f, group); home != "" {
