@@ -40,7 +40,6 @@ func MayBeForFailback(f *flow.Flow) bool {
 	return IsForFailback(f) || MayBeReturnFlow(f) && !IsReturnFlow(f) && PurposeOf(f).Basis != mm2.ByDeclaration
 }
 
-
 // LeadsToStandby reports whether groups may fail over along the flow. They may not if the operator has set it up for records
 // alone, or if it only brings records back for a failback.
 func LeadsToStandby(f *flow.Flow) bool {

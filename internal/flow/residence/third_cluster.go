@@ -180,7 +180,9 @@ func hasLostStandby(f *flow.Flow, g snapshot.Group) bool {
 	if !e.HasLeft() || e.IsInQuestion || f.Model.IsSameCluster(e.Homes[0], f.Target) {
 		return false
 	}
-	wasProtected := LeadsToStandby(f) && f.ConsumesSourceTopic(g.ID, f.IsReplicatedTopic) && hasBeenSynced(f, g.ID)
+	isReplicated := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedTopic(o.Topic) }
+	mayHaveReadReplicated := g.Offsets.Unknown() || slices.ContainsFunc(g.Offsets.OrZero(), isReplicated)
+	wasProtected := LeadsToStandby(f) && mayHaveReadReplicated && hasBeenSynced(f, g.ID)
 	return wasProtected && !HasStandby(f.Model, e.Homes[0], g.ID)
 }
 
