@@ -74,7 +74,8 @@ func willFallBehind(row flow.GroupPartition) bool {
 	if row.Flow.Src.GroupHasMembers(row.Group) {
 		return true
 	}
-	hasLeft := residence.HasMoved(row) || residence.MayHaveMoved(row) || residence.MayBeLeft(row.Flow)
+	mayHaveMoved := residence.HasMoved(row) || residence.MayHaveMoved(row)
+	hasLeft := residence.HasLeftSource(row) || mayHaveMoved || residence.MayBeLeft(row.Flow)
 	return !row.Flow.Model.IsForMove && !hasLeft && outcome.LeftoverOf(row) == outcome.NoLeftover
 }
 
