@@ -115,18 +115,8 @@ func (r *route) flowOfStatus(ctx context.Context) (mm2.FlowID, error) {
 // addRecordedGroups adds the recorded status of the groups of all waves, one pair of clusters after the other. live is
 // the flow that flowOfStatus has chosen.
 func (s *Status) addRecordedGroups(store history.Store, waves []*history.Wave, live mm2.FlowID) {
-	var listed []*history.Wave
-	for _, w := range waves {
-		if slices.Contains(listed, w) {
-			continue
-		}
-		id := mm2.ParseFlowID(w.Flow)
-		if id == live.Reversed() { // until a move has written offsets, the history has no direction of its own
-			id = live
-		}
-		h := history.New(store, waves, id)
+	for _, h := range history.OfEachPair(store, waves, live) {
 		s.Groups = append(s.Groups, h.RecordedStatus()...)
-		listed = append(listed, h.Waves...)
 	}
 	s.Groups = withoutPastMoves(s.Groups, live)
 }

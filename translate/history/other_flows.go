@@ -40,7 +40,7 @@ func ProducedTopics(topics []TopicMove) (names []string) {
 // of the topics have moved. The task has Topics if these no longer reach that cluster, and Groups if it was their standby and
 // they have no other.
 func FeedTasks(model *flow.Model, home string, moved Set, others []OtherFlow) (tasks []Task) {
-	hasStandby := slices.ContainsFunc(model.FlowsFrom(home), residence.LeadsToStandby)
+	unprotected := slices.DeleteFunc(slices.Clone(moved.Groups), func(id string) bool { return residence.HasStandby(model, home, id) })
 	for _, other := range others {
 		t := Task{Kind: TaskChangeFeed, From: home, To: other.Target}
 		arrives := func(r flow.Route) bool { return model.IsSameCluster(r.To.Cluster, other.Target) }
@@ -49,8 +49,8 @@ func FeedTasks(model *flow.Model, home string, moved Set, others []OtherFlow) (t
 				t.Topics = append(t.Topics, topic)
 			}
 		}
-		if other.IsStandby && !hasStandby {
-			t.Groups = moved.Groups
+		if other.IsStandby && len(unprotected) > 0 {
+			t.Groups = unprotected
 		}
 		if len(t.Groups)+len(t.Topics) > 0 {
 			tasks = append(tasks, t)
@@ -68,13 +68,7 @@ type CurrentMove struct {
 // CurrentMoves returns the moves of all waves that still have an effect, between whichever clusters, oldest first.
 func CurrentMoves(store Store, waves []*Wave) (current []CurrentMove) {
 	var written []CurrentMove
-	var read []*Wave
-	for _, w := range waves {
-		if slices.Contains(read, w) {
-			continue
-		}
-		h := New(store, waves, mm2.ParseFlowID(w.Flow))
-		read = append(read, h.Waves...)
+	for _, h := range OfEachPair(store, waves, mm2.FlowID{}) {
 		for _, e := range h.Written {
 			if !e.IsRolledBack() {
 				groups := slices.DeleteFunc(e.GroupIDs(), func(id string) bool { return !slices.Contains(h.arrivals[id], e) })

@@ -22,16 +22,24 @@ func FlowsOf(waves []*Wave) (flows []mm2.FlowID) {
 	return flows
 }
 
+// OfEachPair returns one History for each pair of clusters between which the waves have moved. Until a move has written offsets,
+// a history has no direction of its own: it takes that of preferred, or of its first wave. assumedDrills is as for New.
+func OfEachPair(store Store, waves []*Wave, preferred mm2.FlowID, assumedDrills ...MoveID) (pairs []*History) {
+	for _, id := range FlowsOf(waves) {
+		if id == preferred.Reversed() {
+			id = preferred
+		}
+		if !slices.ContainsFunc(pairs, func(h *History) bool { return h.isBetween(id) }) {
+			pairs = append(pairs, New(store, waves, id, assumedDrills...))
+		}
+	}
+	return pairs
+}
+
 // PartsBeside returns what the moves between other clusters than those of a flow have left of each group. Only the parts
 // that have come to the flow's source have their departures.
 func PartsBeside(store Store, waves []*Wave, own mm2.FlowID) planner.Parts {
-	var pairs []*History
-	for _, id := range FlowsOf(waves) {
-		if !slices.ContainsFunc(pairs, func(h *History) bool { return h.isBetween(id) }) {
-			pairs = append(pairs, New(store, waves, id))
-		}
-	}
-
+	pairs := OfEachPair(store, waves, own)
 	parts := planner.Parts{}
 	for _, h := range pairs {
 		if h.isBetween(own) {

@@ -13,14 +13,9 @@ import (
 type journeys map[string][]*Move
 
 func (s Store) journeysOf(waves []*Wave, assumedDrills []MoveID) journeys {
-	all, isRead := journeys{}, map[mm2.FlowID]bool{}
-	for _, w := range waves {
-		id := mm2.ParseFlowID(w.Flow)
-		if isRead[id] {
-			continue
-		}
-		isRead[id], isRead[id.Reversed()] = true, true
-		for group, arrivals := range New(s, waves, id, assumedDrills...).arrivals {
+	all := journeys{}
+	for _, h := range OfEachPair(s, waves, mm2.FlowID{}, assumedDrills...) {
+		for group, arrivals := range h.arrivals {
 			all[group] = append(all[group], arrivals[len(arrivals)-1].Move)
 		}
 	}
