@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/topology"
 )
 
@@ -60,6 +61,27 @@ func (p *drafter) outlastsSource(topic, parallel string) bool {
 		return false
 	}
 	return !p.sel.Move.Parts.HaveTakenProducersOf(p.lineage.StreamOf(p.from.Alias, topic))
+}
+
+// unrecordedChainedTopics returns the chained topics that a group may have read on a lost source, if neither the history nor a
+// state file says. The source's checkpoints lack them, so only the offsets that were synced to a parallel replica show them.
+func (p *drafter) unrecordedChainedTopics(g *groupDraft) (topics []string) {
+	id := g.group.Group
+	if !p.sel.SourceLost || p.sel.State != nil || len(p.sel.Move.Subscriptions[id]) > 0 {
+		return nil
+	}
+	for _, synced := range flow.LookupGroup(p.to, g.group.TargetGroup).OrZero().Offsets.OrZero() {
+		if !p.lineage.IsFromThirdCluster(p.to.Alias, synced.Topic, p.from.Alias) || p.hasRowFor(g, synced.Topic) {
+			continue
+		}
+		stream := p.lineage.StreamOf(p.to.Alias, synced.Topic)
+		for _, r := range p.flow.Model.RoutesFrom(stream.Cluster, stream.Topic) {
+			if r.To.Cluster == p.from.Alias {
+				topics = append(topics, r.To.Topic)
+			}
+		}
+	}
+	return sorted.Set(topics)
 }
 
 // flowInto returns the enabled flow that writes a target topic, or nil.

@@ -94,7 +94,7 @@ func (p *drafter) streamsOf(g *groupDraft) map[string]bool {
 	for _, x := range g.rows {
 		add(x.row.Topic)
 	}
-	for _, topic := range p.sel.Move.Subscriptions[g.group.Group] {
+	for _, topic := range slices.Concat(p.sel.Move.Subscriptions[g.group.Group], p.unrecordedChainedTopics(g)) {
 		if !p.flow.IsKafkaOrMM2InternalTopic(topic) {
 			add(topic)
 		}
