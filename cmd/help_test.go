@@ -13,61 +13,26 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
-	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-func TestFormerFlagNames(t *testing.T) {
-	for _, tt := range []struct{ command, former, current, value, want string }{
-		{"translate", "any-copier", "by-content", "", "true"},
-		{"diagnose", "max-reread", "max-duplicates", "=7", "7"},
-		{"follow", "any-copier", "by-content", "", "true"},
-		{"translate", "idle-proof", "quiet-period", "=3s", "3s"},
-		{"translate apply", "idle-proof", "quiet-period", "=3s", "3s"},
-		{"translate rollback", "idle-proof", "quiet-period", "=3s", "3s"},
-		{"translate", "idle-check", "quiet-period", "=3s", "3s"},
-		{"compare", "allow", "accept", "=duplicates", "[duplicates]"},
-		{"follow", "state", "state-out", "=s.json", "s.json"},
-		{"watch", "state", "state-out", "=s.json", "s.json"},
-		{"follow rollback", "idle-proof", "quiet-period", "=3s", "3s"},
+func TestRemovedNamesAreRefused(t *testing.T) {
+	for line, want := range map[string]string{
+		"translate --any-copier":                     "unknown flag --any-copier",
+		"translate --idle-proof 3s":                  "unknown flag --idle-proof",
+		"follow rollback --idle-check 3s":            "unknown flag --idle-check",
+		"diagnose --max-reread 7":                    "unknown flag --max-reread",
+		"compare --allow duplicates":                 "unknown flag --allow",
+		"follow --state s.json":                      "Did you mean --state-out?",
+		"watch --state s.json":                       "Did you mean --state-out?",
+		"diagnose --json":                            "unknown flag --json. Use -o json",
+		"doctor":                                     "Use diagnose: mm2doctor diagnose mm2.properties",
+		"cutover check --accept no-committed-offset": "no-committed-offset",
 	} {
-		path := strings.Fields(tt.command)
-		for _, name := range []string{tt.former, tt.current} {
-			c, _, err := NewRoot(&term.Streams{}).Find(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := c.ParseFlags([]string{"--" + name + tt.value}); err != nil {
-				t.Fatalf("%s: %v", tt.command, err)
-			}
-			if got := c.Flags().Lookup(tt.current).Value.String(); got != tt.want {
-				t.Errorf("%s --%s sets --%s to %s, want %s", tt.command, name, tt.current, got, tt.want)
-			}
+		if exitCode, _, errs := run(strings.Fields(line)...); exitCode != exit.Usage || !strings.Contains(errs, want) {
+			t.Errorf("%s: exit %d, want %q in: %s", line, exitCode, want, errs)
 		}
-		listed := regexp.MustCompile(`(?m)^ +--` + tt.former + ` `)
-		if _, help, _ := run(append(path, helpAll)...); listed.MatchString(help) {
-			t.Errorf("%s %s lists --%s:\n%s", tt.command, helpAll, tt.former, help)
-		}
-	}
-}
-
-func TestOnlyCurrentFlagNamesArePrinted(t *testing.T) {
-	for _, command := range []string{"diagnose", "translate", "follow", "compare"} {
-		if exitCode, help, _ := run(command, "--help"); exitCode != exit.OK || regexp.MustCompile(`any-copier|idle-proof|max-reread`).MatchString(help) {
-			t.Errorf("%s --help: exit %d\n%s", command, exitCode, help)
-		}
-	}
-	if _, _, errs := run("translate", "--idle-proo"); strings.Contains(errs, "--idle-proof") {
-		t.Errorf("a former name is suggested: %s", errs)
-	}
-	o, c := &planning.Options{ReadBudget: cmdline.DefaultBudget}, &cobra.Command{}
-	o.PlanFlags().AddTo(c)
-	if err := c.ParseFlags([]string{"--any-copier"}); err != nil {
-		t.Fatal(err)
-	}
-	if got := o.RepeatArgs(""); !slices.Equal(got, []string{"--by-content"}) {
-		t.Errorf("--any-copier is repeated as %q", got)
 	}
 }
 

@@ -66,7 +66,7 @@ func TestOversizedInputsAreRefused(t *testing.T) {
 		"translate verify big.json":                             limit.Plan,
 		"translate SNAPSHOT --source-lost --state big.json":     limit.State,
 		"translate SNAPSHOT --source-lost --from-file big.json": limit.Offsets,
-		"follow SNAPSHOT --dry-run --once --state big.json":     limit.State,
+		"follow SNAPSHOT --dry-run --once --state-out big.json": limit.State,
 		"compare merge big.json":                                limit.Shard,
 	} {
 		args := strings.Fields(line)

@@ -219,7 +219,7 @@ func (d *workspace) run(t *testing.T, line string) (exitCode int, screen string)
 		t.Fatalf("%s: write kafka-a:9092 or kafka-b:9092 instead of %s", line, host)
 	}
 	if needsConfirmation.MatchString(line) {
-		line += " --yes --idle-check 1ms"
+		line += " --yes --quiet-period 1ms"
 	}
 	// The demo's groups all share topics, and nothing replicates its last records.
 	if strings.Contains(line, "cutover check ") {

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -35,7 +34,6 @@ func reference(c *cobra.Command) []byte {
 	block("What it does", c.Long)
 	block("Examples", c.Example)
 	block("Flags", flagList(c.LocalFlags(), 0))
-	block("Former flag names, which still work", formerNames(c))
 	if subs := commands(c); len(subs) > 0 {
 		b.WriteString("\n## Commands\n\n| command | |\n|---|---|\n")
 		for _, s := range subs {
@@ -49,15 +47,6 @@ func reference(c *cobra.Command) []byte {
 		}
 	}
 	return b.Bytes()
-}
-
-func formerNames(c *cobra.Command) (text string) {
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if current := f.Annotations[cmdline.FormerNameAnnotation]; current != nil {
-			text += fmt.Sprintf("      --%-12s now --%s\n", f.Name, current[0])
-		}
-	})
-	return text
 }
 
 func page(c *cobra.Command) string { return strings.ReplaceAll(c.CommandPath(), " ", "_") + ".md" }

@@ -48,7 +48,6 @@ __consumer_offsets on the target. It reports the first stage that fails, with th
 	c.CompletionOptions.HiddenDefaultCmd = true
 	rejectUnknownArgs(c)
 	acceptConnectURLArguments(c)
-	addJSONFlag(c)
 	c.SetHelpFunc(printHelp)
 	registerCompletions(c)
 	return c

@@ -118,11 +118,11 @@ var (
 		"compare %s --topic alerts -v" + inFormats("compare", "json"),
 		"translate %s --group app-00 -v --plan-out plan --state-out state" +
 			inFormats("plan", translatecmd.PlanFormats...),
-		"translate apply plan %s --yes --idle-check 1ms --journal journal" + inFormats("apply", "json"),
+		"translate apply plan %s --yes --quiet-period 1ms --journal journal" + inFormats("apply", "json"),
 		"translate verify plan %s" + inFormats("verify", "json", "brief", "markdown"),
-		"translate rollback journal %s --yes --idle-check 1ms" + inFormats("rollback", "json"),
-		"follow %s --group app-00 --once --yes --state followed --journal follow",
-		"follow rollback follow %s --to 1h --yes --idle-check 1ms",
+		"translate rollback journal %s --yes --quiet-period 1ms" + inFormats("rollback", "json"),
+		"follow %s --group app-00 --once --yes --state-out followed --journal follow",
+		"follow rollback follow %s --to 1h --yes --quiet-period 1ms",
 		"cutover check %s --group app-00 --accept shared-topics" + inFormats("wave-check", "json"),
 		"cutover run w %s --group app-00 --accept shared-topics,lag --yes --quiet-period 40ms --no-wait",
 		"cutover status %s" + inFormats("wave-status", "json"),
@@ -186,7 +186,7 @@ func TestMarkedSecretsAppearNowhere(t *testing.T) {
 			defer rejectMarkedInFiles(t, dir)
 			if tt.isWatched {
 				host.Need(t, host.Signals())
-				watchOnce(t, in.command(t, dir, "watch "+tt.input+" --listen 127.0.0.1:0 --state watched"))
+				watchOnce(t, in.command(t, dir, "watch "+tt.input+" --listen 127.0.0.1:0 --state-out watched"))
 			}
 		})
 	}

@@ -22,7 +22,7 @@ import (
 var commandSynonyms = map[string][]string{
 	"cutover":   {"failover", "failback", "switchover", "migrate", "move", "wave"},
 	"translate": {"fallback", "sync", "offsets", "reset", "reset-offsets", "plan"},
-	"diagnose":  {"diagnosis", "diag", "run", "why", "status", "health", "test", "analyze", "analyse", "groups", "lag"},
+	"diagnose":  {"diagnosis", "diag", "doctor", "run", "why", "status", "health", "test", "analyze", "analyse", "groups", "lag"},
 	"check":     {"lint", "validate", "config", "configuration", "fix"},
 	"records":   {"decode", "dump", "read", "print", "checkpoints", "offset-syncs", "heartbeats"},
 	"capture":   {"save", "snapshot", "bundle", "export"},
@@ -48,6 +48,7 @@ var otherToolFlags = map[string]flagHint{
 	"consumer-group":    {"group", "Use --group"},
 	"execute":           {"apply", "Use --apply"},
 	"format":            {"output", "Use -o"},
+	"json":              {"output", "Use -o json"},
 	"dry-run":           {"diff", "Use --diff instead of --fix: it shows the changes without writing any file"},
 	"kubeconfig":        {"namespace", "Set KUBECONFIG instead, so that the printed kubectl commands use it too"},
 	"all-namespaces":    {"namespace", "Name one resource as kmm2/NAME with -n; kubectl get kafkamirrormaker2s -A lists them"},
@@ -181,26 +182,4 @@ func durationError(flag, value string) error {
 		return problem.Usagef("--%s %s: the duration needs a unit, such as %[2]ss for seconds or %[2]sm for minutes", flag, value)
 	}
 	return problem.Usagef("--%s %s: must be a duration such as 30s, 5m or 2h", flag, finding.ShellQuote(value))
-}
-
-func addJSONFlag(root *cobra.Command) {
-	for _, c := range root.Commands() {
-		addJSONFlag(c)
-		if out := c.Flags().Lookup("output"); out != nil {
-			f := c.Flags().VarPF(jsonFlag{out}, "json", "", "same as -o json")
-			f.NoOptDefVal, f.Hidden = "true", true
-		}
-	}
-}
-
-// jsonFlag is the value of the hidden flag --json, which sets -o json.
-type jsonFlag struct{ output *pflag.Flag }
-
-func (jsonFlag) String() string { return "" }
-func (jsonFlag) Type() string   { return "bool" }
-func (j jsonFlag) Set(v string) error {
-	if v != "true" {
-		return errors.New("it takes no value; use -o FORMAT for other formats")
-	}
-	return j.output.Value.Set("json")
 }

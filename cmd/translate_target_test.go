@@ -72,7 +72,7 @@ func TestKeepIsRefusedWithoutAnOldOffsetCommitVersion(t *testing.T) {
 func TestGroupNameIsNoWorkflowCommand(t *testing.T) {
 	t.Chdir(t.TempDir())
 	_, clusters := startPairWithGroup(t, "::error::x")
-	lines := []string{"translate", "translate -v", "translate -o csv", "translate --apply --yes -v --idle-check 50ms"}
+	lines := []string{"translate", "translate -v", "translate -o csv", "translate --apply --yes -v --quiet-period 50ms"}
 	for _, line := range lines {
 		_, out, errs := run(append(strings.Fields(line+" --by-content"), clusters...)...)
 		if !strings.Contains(out, "error::x") {

@@ -205,7 +205,7 @@ func TestTwoFlowsShareAStateFile(t *testing.T) {
 	e.expect(0, "no obstacle.*skipped +0 ", "cutover", "run", "failover", "--dry-run", "--dir", t.TempDir(), "--source-lost", "--flow", "b:a", e.state)
 
 	e.expect(2, "roll back one at a time", "follow", "rollback", e.journal, "--to", "start", "--yes")
-	e.expect(0, "", "follow", "rollback", filepath.Join(e.journal, "b-a"), "--to", "start", "--yes", "--idle-proof", "1ms",
+	e.expect(0, "", "follow", "rollback", filepath.Join(e.journal, "b-a"), "--to", "start", "--yes", "--quiet-period", "1ms",
 		"--journal", filepath.Join(t.TempDir(), "rollback.journal"))
 	e.expectOffsets("a", "on-b", "")
 	e.expectOffsets("b", "on-a", "a.orders=30 orders=50")

@@ -43,10 +43,6 @@ func (p ineffectiveKey) describe() draft {
 		fixes:       p.fixes(),
 		isIdleKey:   lack == "" && p.isIdle(),
 	}
-	isMisspeltAlias := p.fault == misspeltKey && p.similar == "alias"
-	if isMisspeltAlias || slices.Contains([]keyFault{sideWithoutCluster, aliasOnConnector, mistypedArrow}, p.fault) {
-		d.formerSlug = slugs.UnknownKey
-	}
 	if p.replacement != "" {
 		d.observed = property("meant", p.replacement)
 	}

@@ -77,10 +77,9 @@ func (p unknownAlias) describe() draft {
 		fixes = listing
 	}
 	return draft{
-		slug:       slug,
-		formerSlug: slugs.UnknownAliasInFlow,
-		severity:   finding.Warning,
-		at:         p.at,
+		slug:     slug,
+		severity: finding.Warning,
+		at:       p.at,
 		cause: fmt.Sprintf("%q is not listed in clusters (%s), so the line is ignored%s.",
 			p.alias, strings.Join(p.listed, ", "), aliasHint(p.alias, p.listed)),
 		consequence: "The setting has no effect.",

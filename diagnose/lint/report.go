@@ -11,7 +11,6 @@ import (
 // subjects.
 type draft struct {
 	slug           finding.Slug // needs a row in internal/finding/lint_rule_table.go
-	formerSlug     finding.Slug // see finding.Finding
 	severity       finding.Severity
 	at             location
 	otherLocations []location // other locations of the same problem
@@ -123,7 +122,6 @@ func (r *report) addDraft(d draft) {
 func (r *report) findingOf(d draft) finding.Finding {
 	f := finding.Finding{
 		Slug:         d.slug,
-		FormerSlug:   d.formerSlug,
 		Severity:     d.severity,
 		Stage:        finding.StageNone,
 		Flow:         d.flow,

@@ -124,7 +124,6 @@ func (p twoPaths) describe() draft {
 	first, second := labels[:len(p.first)], labels[len(p.first):]
 	return draft{
 		slug:       slugs.RecordsArriveTwice,
-		formerSlug: slugs.IdentityFanIn,
 		severity:   finding.Warning,
 		at:         last.policyLocation(),
 		flow:       last.Name(),

@@ -34,7 +34,6 @@ func withoutContent(f finding.Finding) finding.Finding {
 		Code:         f.Code,
 		CodeText:     f.CodeText,
 		Slug:         f.Slug,
-		FormerSlug:   f.FormerSlug,
 		Severity:     f.Severity,
 		Stage:        f.Stage,
 		Subject:      finding.Subject{File: f.Subject.File, Line: f.Subject.Line, Column: f.Subject.Column},

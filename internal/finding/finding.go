@@ -112,8 +112,6 @@ type Finding struct {
 
 	// Parts are the lint findings that were merged into this one, the cause first. A suppression may name any of them.
 	Parts []Finding `json:"-"`
-	// FormerSlug is the slug under which an earlier release reported this mistake. Suppressions may still use it, or its code.
-	FormerSlug Slug `json:"-"`
 
 	// OccurredMs dates a finding about a past event (Unix ms), so that a suppression can accept it and not the next. It is 0
 	// for a fault that lasts.

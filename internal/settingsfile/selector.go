@@ -30,8 +30,3 @@ func (s FindingSelector) Matches(f *finding.Finding) bool {
 	name := strings.ToUpper(string(s))
 	return name == strings.ToUpper(f.ID) || name == f.Code.String() || finding.Slug(s) == f.Slug
 }
-
-// MatchesFormerly reports whether s selects f by the slug or code that an earlier release gave it.
-func (s FindingSelector) MatchesFormerly(f *finding.Finding) bool {
-	return f.FormerSlug != "" && s.Matches(&finding.Finding{Slug: f.FormerSlug, Code: finding.LookupSlug(f.FormerSlug).Code})
-}

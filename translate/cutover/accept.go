@@ -52,10 +52,6 @@ var namedObstacles = []string{
 	MixedTopics,
 }
 
-// formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in
-// the move. It is allowed so that scripts which pass it do not fail.
-const formerObstacle = "no-committed-offset"
-
 // statements are what the operator says with --accept about things that cannot be observed, as the report records them.
 var statements = []struct{ id, title, cause string }{
 	{AcceptStartAtEnd, "Partitions without a commit start at the end", "the operator chose so"},
@@ -70,7 +66,7 @@ var statements = []struct{ id, title, cause string }{
 // ParseObstacleID validates a value of --accept and returns its ID. It ignores case, and takes a finding code with or
 // without its prefix: both "120" and "mm2d-120" return "MM2D-120".
 func ParseObstacleID(text string) (string, error) {
-	if name := strings.ToLower(text); slices.Contains(namedObstacles, name) || name == formerObstacle {
+	if name := strings.ToLower(text); slices.Contains(namedObstacles, name) {
 		return name, nil
 	}
 	for _, c := range finding.Codes {

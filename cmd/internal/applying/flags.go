@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -26,8 +25,6 @@ func (a *Flags) AddApplyFlags(c *cobra.Command) {
 	f.StringVar(&a.Journal, "journal", "", "save the previous offsets in this file (default ./mm2doctor-FLOW-TIME.journal, with reverse or rollback in the name for those runs)")
 	f.DurationVar(&a.IdleCheck, "quiet-period", 10*time.Second,
 		"read offsets twice, this far apart, to detect consumers that commit without joining the group")
-	cmdline.AddFormerFlagName(c, "idle-proof", "quiet-period")
-	cmdline.AddFormerFlagName(c, "idle-check", "quiet-period")
 	f.BoolVar(&a.Refresh, "refresh", false, "replan groups whose source offsets have changed since the plan was created, instead of refusing them")
 }
 

@@ -13,11 +13,10 @@ type FlagTable []Flag
 
 // Flag is one entry of a FlagTable.
 type Flag struct {
-	Name       string
-	Shorthand  string
-	FormerName string // the flag's name in earlier releases, which is still accepted
-	Value      flagValue
-	Usage      string
+	Name      string
+	Shorthand string
+	Value     flagValue
+	Usage     string
 }
 
 // Only returns the named flags, for a command that offers some of them.
@@ -33,9 +32,6 @@ func (t FlagTable) Without(names ...string) FlagTable {
 func (t FlagTable) AddTo(c *cobra.Command) {
 	for _, f := range t {
 		f.Value.declare(c.Flags(), f)
-		if f.FormerName != "" {
-			AddFormerFlagName(c, f.FormerName, f.Name)
-		}
 	}
 }
 

@@ -15,17 +15,6 @@ func SetShortHelp(c *cobra.Command, flags ...string) {
 	c.Annotations = map[string]string{ShortHelpAnnotation: strings.Join(flags, " ")}
 }
 
-// FormerNameAnnotation is the key of the annotation that marks a flag as the former name of another flag.
-const FormerNameAnnotation = "former-name"
-
-// AddFormerFlagName keeps the former name of a renamed flag working. Only the command reference lists it.
-func AddFormerFlagName(c *cobra.Command, former, current string) {
-	f := *c.Flags().Lookup(current)
-	f.Name, f.Shorthand, f.Usage, f.Annotations = former, "", "former name of --"+current, map[string][]string{FormerNameAnnotation: {current}}
-	f.Hidden = true
-	c.Flags().AddFlag(&f)
-}
-
 // CompleteFlag makes shell completion offer the given values for a flag.
 func CompleteFlag(c *cobra.Command, name string, values ...string) {
 	_ = c.RegisterFlagCompletionFunc(name, CompleteFrom(func() []string { return values }))

@@ -89,7 +89,6 @@ With --export, 1 also means that unreplicated records were saved.`,
 	f.StringArrayVar(&o.Match, "match", nil, "record fields that the replicator preserves, comma-separated: key, value, headers, timestamp; default: all")
 	f.StringSliceVar(&o.Allow, "accept", nil,
 		"differences to report without exit code 1, such as duplicates,target-only")
-	cmdline.AddFormerFlagName(c, "allow", "accept")
 	f.StringVar(&o.Since, "since", "", "only records since: 2h, 7d, 2026-01-31, 2026-01-31T08:00:00Z, or epoch milliseconds")
 	f.IntVar(&o.Sample, "sample", 0, "read only this many random blocks of each topic, such as 300")
 	f.DurationVar(&o.Wait, "wait", 5*time.Second, "how long to wait for replication of the records that are on the source at the start")

@@ -29,9 +29,8 @@ func New(s *term.Streams, run func(context.Context, *diagnosing.Options) error) 
 		run = Run
 	}
 	c := &cobra.Command{
-		Use:     "diagnose [CONFIG...]",
-		Aliases: []string{"doctor"},
-		Short:   "Find the first broken stage of offset translation, with evidence and a fix",
+		Use:   "diagnose [CONFIG...]",
+		Short: "Find the first broken stage of offset translation, with evidence and a fix",
 		Long: `Reads both clusters (it never writes) and checks every group, topic and partition at each stage:
 
   source topic -> target topic                stage 0  replication
@@ -60,7 +59,7 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
   mm2doctor diagnose --offline mm2.properties ticket.txt mm2.log
   mm2doctor diagnose --source kafka-a:9092 --target kafka-b:9092 -o json`,
 		RunE: func(c *cobra.Command, args []string) error {
-			if c.Flags().Changed("max-duplicates") && o.MaxDuplicates == 0 { // the old flag --max-reread still accepts 0, meaning the default
+			if c.Flags().Changed("max-duplicates") && o.MaxDuplicates == 0 {
 				return problem.Usagef("--max-duplicates 0: must be 1 or more")
 			}
 			if err := o.SetArguments(args); err != nil {
@@ -78,7 +77,6 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
 	o.AddRecordFlags(c)
 	o.AddProbeFlag(c)
 	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, cli.DuplicatesLimitUsage)
-	cmdline.AddFormerFlagName(c, "max-reread", "max-duplicates")
 	f.BoolVar(&o.ShowGroups, "show-groups", false, "add a table of groups and their failover outcomes, worst first")
 	f.BoolVar(&o.Tree, "tree", false, "print MirrorMaker 2's steps after the report, and the needs of the first that left no trace; with -v of all")
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show every subject, confirmation command, group and partition")

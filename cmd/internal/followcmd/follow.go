@@ -82,7 +82,6 @@ CONFIG is the same as for translate.`,
 	f.DurationVar(&o.Interval, "interval", followInterval, "interval between rounds")
 	f.StringVar(&o.State, "state-out", "",
 		"state file, to remember failovers across restarts and for cutover run --source-lost --state")
-	cmdline.AddFormerFlagName(c, "state", "state-out")
 	f.StringVar(&o.Journal, "journal", "", "directory that records the previous offsets of each write (default ./mm2doctor-FLOW-follow)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics, /healthz and the page of watch on this [HOST]:PORT; default: no port is opened")

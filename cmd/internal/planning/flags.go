@@ -55,10 +55,9 @@ func (o *Options) PlanFlags() cmdline.FlagTable {
 				"if it ended below the offset; repeatable",
 		},
 		{
-			Name:       "by-content",
-			FormerName: "any-copier",
-			Value:      cmdline.BoolValue(&o.ByContent),
-			Usage:      "find target topics and offsets by record content alone; the default if no MirrorMaker 2 is found",
+			Name:  "by-content",
+			Value: cmdline.BoolValue(&o.ByContent),
+			Usage: "find target topics and offsets by record content alone; the default if no MirrorMaker 2 is found",
 		},
 		{
 			Name:  "include-streams",

@@ -72,7 +72,6 @@ CONFIG is the same as for diagnose, except for snapshots and pasted output.`,
 	f.StringVar(&o.State, "state-out", "",
 		"keep translated offsets and the last known lag in this file, "+
 			"for cutover run --source-lost --state; needs Read on the topics")
-	cmdline.AddFormerFlagName(c, "state", "state-out")
 	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, cli.DuplicatesLimitUsage)
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
 	f.BoolVarP(&o.isVerdictOnly, "quiet", "q", false, "log only changes of the verdict, and failures")

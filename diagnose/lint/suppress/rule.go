@@ -45,7 +45,7 @@ func (r *rule) covers(f *finding.Finding, at finding.Subject, o Options) bool {
 	}
 	hit := false
 	for i, s := range r.names {
-		if s.Matches(f) || s.MatchesFormerly(f) {
+		if s.Matches(f) {
 			hit = true
 			r.matchCounts[i]++
 		}

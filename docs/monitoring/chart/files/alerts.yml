@@ -56,7 +56,7 @@ groups:
         annotations:
           summary: 'A failover may not work, without any other alert{{ with $labels.flow }}, in {{ . }}{{ end }}'
           description: >-
-            The lag of some partitions is unknown, so that a stall would go unnoticed, or the --state file is not kept up to date. The page
+            The lag of some partitions is unknown, so that a stall would go unnoticed, or the state file is not kept up to date. The page
             and the log of mm2doctor watch say which. Run `mm2doctor explain watch`, and for missing permissions `mm2doctor explain MM2D-003`.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-003.md
 

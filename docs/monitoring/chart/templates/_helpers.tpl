@@ -38,7 +38,7 @@ labels: {{- merge (include "mm2doctor.selector" $ | fromYaml) (last . | default 
 - --secrets-dir=/secrets
 {{- end }}
 {{- if include "mm2doctor.hasData" . }}
-- --state=/data/state.json
+- --state-out=/data/state.json
 {{- end }}
 {{- if eq .Values.command "follow" }}
 - --journal=/data/journal
