@@ -9,6 +9,8 @@ import (
 	"io"
 	"iter"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // MaxLine is the maximum line length in bytes that Read accepts. It far exceeds the size of any valid record.
@@ -34,22 +36,15 @@ func (e *LineError) Error() string { return "not a record: " + e.Reason }
 
 // Read iterates over the records in r. Each line is either a JSON object {partition, offset, timestamp, key_b64, value_b64} or output of
 // Kafka's console formatter. Every non-blank line yields an Entry, with Err set if it is not a valid record of the given kind. The
-// iterator's own error is only set, as the last item, if r fails or contains UTF-16. A record that was wrapped counts as its first line.
+// iterator's own error is only set, as the last item, if r fails. A record that was wrapped counts as its first line.
 func Read(r io.Reader, kind Kind) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
-		lines := bufio.NewReaderSize(r, 64<<10)
+		lines := bufio.NewReaderSize(textfile.NewReader(r), 64<<10)
 		for n := 1; ; n++ {
 			line, long, err := readLine(lines)
 			if err != nil && !errors.Is(err, io.EOF) {
 				yield(Entry{Line: n, Kind: kind}, fmt.Errorf("reading line %d failed: %w", n, err))
 				return
-			}
-			if n == 1 {
-				if strings.HasPrefix(line, "\xff\xfe") || strings.HasPrefix(line, "\xfe\xff") {
-					yield(Entry{Line: n, Kind: kind}, errors.New("the text is UTF-16, as PowerShell's > writes it; save it as UTF-8"))
-					return
-				}
-				line = strings.TrimPrefix(line, "\uFEFF")
 			}
 			if long {
 				if !yield(Entry{Line: n, Kind: kind, Err: &LineError{fmt.Sprintf("the line is longer than %d bytes", MaxLine)}}, nil) {

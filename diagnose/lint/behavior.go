@@ -85,7 +85,7 @@ func (id settingID) locatesState() bool {
 func keepsFlows(original loader.File, edited []byte, o Options) bool {
 	for _, release := range releasesToTry(o.Version) {
 		before := loader.Load([]loader.File{original}, release).Items
-		after := loader.Load([]loader.File{{Name: original.Name, Bytes: edited}}, release).Items
+		after := loader.Load([]loader.File{original.WithText(edited)}, release).Items
 		if !maps.Equal(behaviorOf(before, release).values, behaviorOf(after, release).values) {
 			return false
 		}

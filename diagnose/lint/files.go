@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
@@ -100,7 +99,6 @@ func (all *fileSet) templateOf(file string) *loader.Template {
 // IsParsableNonMM2File reports whether b can be parsed but contains no MirrorMaker 2 configuration. It is false for a
 // file that cannot be parsed, so that a user who passes such a file sees the syntax error.
 func IsParsableNonMM2File(b []byte) bool {
-	b, _ = confdoc.DecodeUTF16(b)
 	if !loader.MentionsMM2Config(b) {
 		return loader.IsParsable(b)
 	}

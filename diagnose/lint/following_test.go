@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // adviceTally counts what happens to users who follow all advice, also that of info findings.
@@ -93,7 +94,7 @@ func configurationsBelow(t *testing.T, root string) map[string][]loader.File {
 			return err
 		}
 		file := loader.File{Name: path, Bytes: b}
-		text, _ := confdoc.DecodeUTF16(b)
+		text := textfile.Decode(b)
 		if !loader.MentionsMM2Config(text) && !loader.IsConnectWorkerConfig(text) {
 			return nil
 		}

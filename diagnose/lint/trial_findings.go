@@ -126,7 +126,7 @@ func IsSafeEdit(original loader.File, edited []byte, o Options) bool {
 		return false
 	}
 	before := parseFiles([]loader.File{original}, o).runRules().drafts
-	after := parseFiles([]loader.File{{Name: original.Name, Bytes: edited}}, o).runRules().drafts
+	after := parseFiles([]loader.File{original.WithText(edited)}, o).runRules().drafts
 	isNoError := func(d draft) bool { return d.severity != finding.Error }
 	bySlug := func(d draft) findingKey { return findingKey{slug: d.slug} } // edits move lines and rename keys
 	_, added := withoutPairs(before, slices.DeleteFunc(after, isNoError), bySlug)
@@ -135,6 +135,6 @@ func IsSafeEdit(original loader.File, edited []byte, o Options) bool {
 
 // changesOnlyQuotableLines keeps edits out of commands and Secrets, since a diff has to show a changed line as it is.
 func changesOnlyQuotableLines(original loader.File, edited []byte) bool {
-	before, after := loader.QuotableOf(original), loader.QuotableOf(loader.File{Name: original.Name, Bytes: edited})
+	before, after := loader.QuotableOf(original), loader.QuotableOf(original.WithText(edited))
 	return !before.HasConnectorScript && slices.Equal(before.HiddenLines, after.HiddenLines)
 }

@@ -20,7 +20,7 @@ func (p unread) describe() draft {
 		cause = "This looks like a MirrorMaker 2 configuration, in a form that check cannot read."
 		fix = "Check what is deployed from it instead: the connector's JSON, the Strimzi resource or the mm2.properties."
 	case loader.UnparsableTemplate:
-		cause, fix = "The template has a MirrorMaker 2 configuration, but is no valid JSON or YAML before it is rendered.", render
+		cause, fix = "The template has a MirrorMaker 2 configuration, but is no valid JSON, YAML or Terraform before it is rendered.", render
 	case loader.TemplatedMirrors:
 		cause, fix = "The mirrors of this KafkaMirrorMaker2 resource exist only after the template is rendered.", render
 	case loader.VariableClass:

@@ -315,8 +315,7 @@ func (fwf *FindingsWithFiles) changes(edits []confdoc.Edit) []sarifChange {
 
 // position converts a byte offset to a 1-based line and UTF-16 column.
 func (f *ConfigFile) position(off int) (line, column int) {
-	text := string(confdoc.StripBOM(f.Text[:off]))
-	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(f.Text[:off]))
 	last := strings.LastIndexByte(text, '\n')
 	return strings.Count(text, "\n") + 1, utf16Len(text[last+1:]) + 1
 }

@@ -1,25 +1,21 @@
 package render
 
 import (
-	"bytes"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// lines splits the file at \n, \r and \r\n, as the parsers count lines. The byte order mark of a JSON or YAML file is dropped.
+// lines splits the file at \n, \r and \r\n, as the parsers count lines.
 func (f *ConfigFile) lines() []string {
 	if f.cachedLines != nil {
 		return f.cachedLines
 	}
-	text := f.Text
-	if t := bytes.TrimPrefix(text, []byte("\xEF\xBB\xBF")); len(t) < len(text) && len(t) > 0 && !bytes.ContainsRune([]byte("#!"), rune(t[0])) {
-		text = t
-	}
-	f.cachedLines = strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n")
+	f.cachedLines = confdoc.SplitLines(f.Text)
 	return f.cachedLines
 }
 

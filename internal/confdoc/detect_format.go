@@ -17,8 +17,6 @@ func (f Format) String() string {
 	return [...]string{"properties", "JSON", "YAML", "empty", "binary"}[f]
 }
 
-func StripBOM(b []byte) []byte { return bytes.TrimPrefix(b, []byte("\xEF\xBB\xBF")) }
-
 // startsLikeJSON reports whether b starts like a JSON object or array, as opposed to a template's {{ or {%.
 func startsLikeJSON(b []byte) bool {
 	b = bytes.TrimSpace(b)
@@ -125,7 +123,6 @@ func StartsAsYAML(b []byte) bool {
 // DetectFormat detects the format of b. Properties may also use ':' as the separator, so YAML requires structure: a "---" marker, a Kubernetes
 // field such as apiVersion, or a key with indented lines or list items below it.
 func DetectFormat(b []byte) Format {
-	b = StripBOM(b)
 	if bytes.IndexByte(b, 0) >= 0 || bytes.HasPrefix(b, []byte{0x1f, 0x8b}) ||
 		bytes.HasPrefix(b, []byte("PK\x03\x04")) {
 		return FormatBinary

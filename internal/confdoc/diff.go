@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/aymanbagabas/go-udiff/lcs"
 )
 
 // UnifiedDiff returns a unified diff of one file for `patch -p1` or `git apply --unidiff-zero`, or "" if nothing changed. Context lines for which
@@ -14,8 +16,8 @@ func UnifiedDiff(name string, b, after []byte, secret func(line string) bool) st
 	if bytes.Equal(b, after) {
 		return ""
 	}
-	old := splitLines(b)
-	hunks := diffHunks(old, splitLines(after))
+	old, changed := splitLines(b), splitLines(after)
+	hunks := lcs.DiffLines(old, changed)
 	hidden := markSecretLines(old, secret)
 	var w strings.Builder
 	path := strings.TrimPrefix(filepath.ToSlash(name), "./")
@@ -23,11 +25,11 @@ func UnifiedDiff(name string, b, after []byte, secret func(line string) bool) st
 	shift := 0
 	for i := 0; i < len(hunks); {
 		j := i + 1
-		for j < len(hunks) && hunks[j].from-hunks[j-1].to <= 2*contextLines &&
-			!slices.Contains(hidden[hunks[j-1].to:hunks[j].from], true) {
+		for j < len(hunks) && hunks[j].Start-hunks[j-1].End <= 2*contextLines &&
+			!slices.Contains(hidden[hunks[j-1].End:hunks[j].Start], true) {
 			j++
 		}
-		shift += writeHunk(&w, old, hunks[i:j], shift, hidden)
+		shift += writeHunk(&w, old, changed, hunks[i:j], shift, hidden)
 		i = j
 	}
 	return w.String()
@@ -57,12 +59,6 @@ func headerName(name string) string {
 }
 
 const contextLines = 3
-
-// hunk replaces whole lines [from, to) of the old text.
-type hunk struct {
-	from, to int
-	text     []string
-}
 
 // markSecretLines marks the lines that hold a secret, including backslash continuations and lines indented under a secret key. It errs on the
 // side of hiding.
@@ -97,8 +93,8 @@ func markSecretLines(old []string, secret func(string) bool) []bool {
 }
 
 // writeHunk writes adjacent changes as one diff hunk and returns the number of lines added minus lines removed.
-func writeHunk(w *strings.Builder, old []string, hunks []hunk, shift int, hidden []bool) int {
-	from, to := hunks[0].from, hunks[len(hunks)-1].to
+func writeHunk(w *strings.Builder, old, changed []string, hunks []lcs.Diff, shift int, hidden []bool) int {
+	from, to := hunks[0].Start, hunks[len(hunks)-1].End
 	for n := 0; n < contextLines && from > 0 && !hidden[from-1]; n++ {
 		from--
 	}
@@ -109,14 +105,14 @@ func writeHunk(w *strings.Builder, old []string, hunks []hunk, shift int, hidden
 	var body strings.Builder
 	at := from
 	for _, h := range hunks {
-		for ; at < h.from; at++ {
+		for ; at < h.Start; at++ {
 			writeDiffLine(&body, ' ', old[at])
 		}
-		for ; at < h.to; at++ {
+		for ; at < h.End; at++ {
 			writeDiffLine(&body, '-', old[at])
 			removed++
 		}
-		for _, l := range h.text {
+		for _, l := range changed[h.ReplStart:h.ReplEnd] {
 			writeDiffLine(&body, '+', l)
 			added++
 		}
@@ -154,8 +150,8 @@ func ChangesSecretLine(b, after []byte, secret func(line string) bool) bool {
 	removesSecret := func(from, to []byte) bool {
 		lines := splitLines(from)
 		hidden := markSecretLines(lines, secret)
-		return slices.ContainsFunc(diffHunks(lines, splitLines(to)), func(h hunk) bool {
-			return slices.Contains(hidden[h.from:h.to], true)
+		return slices.ContainsFunc(lcs.DiffLines(lines, splitLines(to)), func(h lcs.Diff) bool {
+			return slices.Contains(hidden[h.Start:h.End], true)
 		})
 	}
 	return removesSecret(b, after) || removesSecret(after, b)

@@ -58,13 +58,11 @@ func indexOfEffectiveField(parent *Node, path []string) int {
 	return slices.IndexFunc(parent.Fields, func(x Field) bool { return x.Key == path[len(path)-1] && !x.Duplicate })
 }
 
-// treeEditor is a JSON or YAML file being edited. Node offsets exclude any byte order mark.
+// treeEditor is a JSON or YAML file being edited.
 type treeEditor struct {
 	name      string
 	json      bool
 	b         []byte
-	original  []byte
-	bom       int
 	ix        lineIndex
 	doc       int
 	path      []string // path of the map being changed
@@ -76,9 +74,8 @@ func newTreeEditor(name string, b []byte, doc int, path []string) (*treeEditor, 
 	if err != nil {
 		return nil, nil, &UnsafeEditError{name, "the file", err.Error()}
 	}
-	text := StripBOM(b)
-	t := &treeEditor{name: name, json: DetectFormat(b) == FormatJSON, b: text, original: b, bom: len(b) - len(text),
-		ix: newLineIndex(text), doc: doc, fieldPath: strings.Join(path, ".")}
+	t := &treeEditor{name: name, json: DetectFormat(b) == FormatJSON, b: b,
+		ix: newLineIndex(b), doc: doc, fieldPath: strings.Join(path, ".")}
 	if doc < 0 || doc >= len(docs) || len(path) == 0 {
 		return nil, nil, &UnsafeEditError{name, t.fieldPath, "there is no such document"}
 	}
@@ -148,20 +145,20 @@ func quoteEnd(b []byte, start int) int {
 // verifiedEdit returns an edit that replaces bytes [start, end) with text, trying each quote style until the result parses as expected.
 // The expected result is built by calling the change function on a parsed copy of the file.
 func (t *treeEditor) verifiedEdit(start, end int, text string, change func(*Node)) ([]Edit, error) {
-	docs, err := ParseJSONOrYAML(t.name, t.original) // parse again to get a copy that can be modified
+	docs, err := ParseJSONOrYAML(t.name, t.b) // parse again to get a copy that can be modified
 	if err != nil {
 		return nil, err
 	}
 	change(nodeAt(docs[t.doc].Root, t.path))
 	want := docs
 	for _, literal := range t.stringLiterals(text, t.b[start]) {
-		e := Edit{t.name, start + t.bom, max(start, end) + t.bom, literal}
-		out, err := ApplyEdits(t.original, []Edit{e})
+		e := Edit{t.name, start, max(start, end), literal}
+		out, err := ApplyEdits(t.b, []Edit{e})
 		if err != nil {
 			return nil, err
 		}
 		if docs, err := ParseJSONOrYAML(t.name, out); err == nil && slices.EqualFunc(want, docs, sameDoc) &&
-			DetectFormat(out) == DetectFormat(t.original) {
+			DetectFormat(out) == DetectFormat(t.b) {
 			return []Edit{e}, nil
 		}
 	}

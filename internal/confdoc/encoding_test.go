@@ -2,26 +2,9 @@ package confdoc
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 )
-
-func TestDecode(t *testing.T) {
-	for _, c := range []struct {
-		name, text, want string
-		wide             bool
-	}{
-		{"PowerShell", "\xFF\xFEa\x00=\x00\xE4\x00", "a=ä", true},
-		{"the other order", "\xFE\xFF\x00a\x00=\x20\x1C", "a=\u201C", true},
-		{"without a mark", "a\x00=\x00b\x00\n\x00", "a=b\n", true},
-		{"a letter of two units", "\xFF\xFE\x3D\xD8\x00\xDE", "\U0001F600", true},
-		{"UTF-8", "a=ä", "a=ä", false},
-		{"a stray NUL", "a=b\x00c=d", "a=b\x00c=d", false},
-	} {
-		if got, wide := DecodeUTF16([]byte(c.text)); string(got) != c.want || wide != c.wide {
-			t.Errorf("%s: %q, %v", c.name, got, wide)
-		}
-	}
-}
 
 func TestWithoutComments(t *testing.T) {
 	for _, c := range []struct {
@@ -57,8 +40,8 @@ resource "aws_mskconnect_connector" "c" {
   }
 }
 `
-	docs := ParseTerraform("f", []byte(text))
-	config := docs[0].Root.AtPath("resource", "connector_configuration")
+	root := mustParseTerraform(t, text)
+	config := root.AtPath("resource", "connector_configuration")
 	for key, want := range map[string]string{"topics": `a\.b`, "groups": "${expression}", "policy": "${var.p}-x"} {
 		if got := config.AtPath(key).ScalarText(); got != want {
 			t.Errorf("%s = %q", key, got)
@@ -67,7 +50,7 @@ resource "aws_mskconnect_connector" "c" {
 	if f := config.Field("topics"); f.Line != 7 || f.Column != 5 || len(config.Fields) != 5 {
 		t.Errorf("%d:%d, %d fields", f.Line, f.Column, len(config.Fields))
 	}
-	if docs[0].Root.AtPath("resource", "name").ScalarText() != "x" {
+	if root.AtPath("resource", "name").ScalarText() != "x" {
 		t.Error("the name is not read")
 	}
 }
@@ -86,7 +69,7 @@ func TestTerraformExpressions(t *testing.T) {
   EOT
   last   = true
 }`
-	block := ParseTerraform("f", []byte(text))[0].Root.AtPath("resource")
+	block := mustParseTerraform(t, text).AtPath("resource")
 	for key, want := range map[string]string{"quoted": `${join(",", var.l)}#1`, "ref": "${var.a.b}", "choice": TerraformExpression,
 		"loop": TerraformExpression, "text": "a:\n  b\n", "last": "true"} {
 		if got := block.AtPath(key).ScalarText(); got != want {
@@ -99,9 +82,42 @@ func TestTerraformExpressions(t *testing.T) {
 	if merged := block.AtPath("merged"); merged.AtPath("n").ScalarText() != "2" || merged.Field(TerraformExpression) == nil {
 		t.Errorf("merged = %v", merged)
 	}
-	for i := range len(text) { // a file that is cut anywhere still gives one document
-		if len(ParseTerraform("f", []byte(text[:i])))+len(ParseTerraform("f", []byte(text[i:]))) != 2 {
-			t.Errorf("no document when cut at %d", i)
+	for i := 1; i < len(text); i++ {
+		if _, err := ParseTerraform("f", []byte(text[:i])); err == nil {
+			t.Errorf("no error when cut at %d", i)
+		}
+	}
+}
+
+func mustParseTerraform(t *testing.T, text string) *Node {
+	t.Helper()
+	root, err := ParseTerraform("f", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return root
+}
+
+func TestTerraformErrorsQuoteNothing(t *testing.T) {
+	_, err := ParseTerraform("f", []byte("locals {\n  password = \"hun\nter2 = 1\nter2 = 2\n}\n"))
+	if err == nil || !strings.HasPrefix(err.Error(), "f:2:") || strings.Contains(err.Error(), "ter2") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestDeepTerraformIsRefused(t *testing.T) {
+	for _, opening := range []string{"[", "{a=", "f(", `"${`, "-", "!", "a?b:"} {
+		_, err := ParseTerraform("f", []byte("a = "+strings.Repeat(opening, 30_000)))
+		if err == nil || !strings.Contains(err.Error(), "nest too deeply") {
+			t.Errorf("%s: got %v", opening, err)
+		}
+	}
+}
+
+func TestYAMLIsNoTerraform(t *testing.T) {
+	for _, text := range []string{"kind: ConfigMap\ndata: {}\n", "provider: {{ .Values.provider }}\n"} {
+		if IsTerraform([]byte(text)) {
+			t.Errorf("%q is taken for Terraform", text)
 		}
 	}
 }
@@ -114,8 +130,7 @@ func FuzzAsKept(f *testing.F) {
 		if clean, _, _ := StripJSONComments(b); len(clean) != len(b) || bytes.Count(clean, []byte("\n")) != bytes.Count(b, []byte("\n")) {
 			t.Error("places have moved")
 		}
-		DecodeUTF16(b)
 		StripMarkdownFence(b)
-		ParseTerraform("f", b)
+		_, _ = ParseTerraform("f", b)
 	})
 }

@@ -13,8 +13,7 @@ import (
 const maxDepth = 500
 
 // ParseJSON parses one or more concatenated JSON values. Duplicate keys are kept, with their positions.
-func ParseJSON(name string, b []byte) ([]Doc, error) {
-	text := StripBOM(b)
+func ParseJSON(name string, text []byte) ([]Doc, error) {
 	r := &jsonReader{name: name, b: text, dec: json.NewDecoder(bytes.NewReader(text)), ix: newLineIndex(text)}
 	r.dec.UseNumber()
 	var out []Doc

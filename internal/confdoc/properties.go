@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/secret"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 type PropertyEntry struct {
@@ -139,7 +140,7 @@ func ParseProperties(name string, b []byte) (*Properties, []PropertiesDiagnostic
 		diags = append(diags, PropertiesDiagnostic{File: name, Line: line, Column: col, Fatal: fatal,
 			Text: fmt.Sprintf(format, args...)})
 	}
-	if len(StripBOM(b)) < len(b) {
+	if textfile.EncodingOf(b) == textfile.MarkedUTF8 {
 		report(0, false, "the file begins with a byte order mark; Java treats it as part of the first key, which then has no effect: "+
 			"save the file without it")
 	}

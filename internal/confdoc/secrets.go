@@ -52,7 +52,7 @@ func secretDocuments(b []byte) (ranges [][2]int) {
 	if !bytes.Contains(b, []byte("Secret")) && !bytes.Contains(b, []byte("stringData")) && !bytes.Contains(b, []byte("apiVersion")) {
 		return nil
 	}
-	start := len(b) - len(StripBOM(b))
+	start := 0
 	for _, separator := range append(documentSeparator.FindAllIndex(b, -1), []int{len(b)}) {
 		end := separator[0]
 		document := b[start:end]

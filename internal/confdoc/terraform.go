@@ -1,11 +1,15 @@
 package confdoc
 
 import (
-	"bytes"
+	"cmp"
+	"slices"
 	"strings"
 
+	"github.com/hashicorp/hcl/v2"
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/zclconf/go-cty/cty"
+
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
-	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // TerraformExpression is the placeholder for a value that Terraform computes. A map inside an expression, such as
@@ -13,122 +17,146 @@ import (
 // fields.
 const TerraformExpression = "${expression}"
 
-const maxTerraformDepth = 100
-
 var (
-	terraformHead      = lazy.MustCompile(`(?m)^[ \t]*(?:resource|module|locals|data|variable|terraform|provider)\b[^=\n]*\{`)
-	terraformWord      = lazy.MustCompile(`^[\w.-]+`)
-	terraformNumber    = lazy.MustCompile(`^-?\d+$`)
-	terraformHeredoc   = lazy.MustCompile(`^<<([-~]?)"?([A-Za-z_]\w*)"?[ \t\r]*\n`)
-	terraformLoop      = lazy.MustCompile(`^[\[{]\s*for\s+\w`)
-	terraformUnescaper = strings.NewReplacer(`\"`, `"`, `\\`, `\`, "$${", "${")
+	terraformHead   = lazy.MustCompile(`(?m)^[ \t]*(?:resource|module|locals|data|variable|terraform|provider)\b[\w" \t.-]*\{`)
+	terraformWord   = lazy.MustCompile(`^[\w.-]+$`)
+	terraformNumber = lazy.MustCompile(`^-?\d+$`)
 )
 
 func IsTerraform(b []byte) bool { return terraformHead.Match(b) }
 
-// ParseTerraform parses the blocks, maps, lists and literals of a Terraform file, and skips what it does not understand. A block becomes a
-// field named after its type. Nothing is evaluated: a reference becomes a placeholder such as ${var.name}, anything else TerraformExpression.
-func ParseTerraform(name string, b []byte) []Doc {
-	p := &terraformParser{text: b, lines: newLineIndex(b)}
-	root := &Node{Kind: MapNode, Line: 1, Column: 1}
-	for p.at < len(b) {
-		p.fields(root)
+// ParseTerraform returns the blocks, maps, lists and literals of a Terraform file. A block becomes a field named after its type.
+// Nothing is evaluated: a reference becomes a placeholder such as ${var.name}, anything else TerraformExpression.
+func ParseTerraform(name string, b []byte) (*Node, error) {
+	r := terraformReader{text: b, lines: newLineIndex(b)}
+	if nestsTooDeeply(b) {
+		return nil, &SyntaxError{File: name, Summary: "unreadable Terraform", Reason: "its expressions nest too deeply", Fix: "split the file"}
 	}
-	return []Doc{{File: name, Root: root}}
-}
-
-type terraformParser struct {
-	text      []byte
-	lines     lineIndex
-	at, depth int
-	// secretFragments is set once a line break has cut a string. The rest of a secret would be read as attributes.
-	secretFragments map[int]int
-}
-
-func (p *terraformParser) rest() []byte { return p.text[p.at:] }
-
-// isAt reports whether the next byte is one of chars. The end of the file counts as a line break.
-func (p *terraformParser) isAt(chars string) bool {
-	if p.at == len(p.text) {
-		return strings.Contains(chars, "\n")
+	file, mistakes := hclsyntax.ParseConfig(b, name, hcl.InitialPos)
+	if mistakes.HasErrors() {
+		// The library's details may quote the rest of a secret that a line break has cut.
+		err := &SyntaxError{File: name, Summary: "invalid Terraform", Reason: strings.ToLower(mistakes[0].Summary),
+			Fix: "correct the syntax here; terraform validate gives the details"}
+		if at := mistakes[0].Subject; at != nil {
+			err.Line, err.Column = r.lines.position(at.Start.Byte)
+		}
+		return nil, err
 	}
-	return strings.IndexByte(chars, p.text[p.at]) >= 0
+	return r.body(file.Body.(*hclsyntax.Body)), nil
 }
 
-func (p *terraformParser) advance(n int) { p.at = min(p.at+n, len(p.text)) }
-
-// skipTo moves to the next occurrence of s, or to the end of the file.
-func (p *terraformParser) skipTo(s string) {
-	before, _, _ := bytes.Cut(p.rest(), []byte(s))
-	p.advance(len(before))
-}
-
-// skip moves past comments, spaces and any of chars.
-func (p *terraformParser) skip(chars string) {
-	for p.at < len(p.text) {
-		switch {
-		case p.isAt(" \t\r"), p.isAt(chars):
-			p.advance(1)
-		case p.isAt("#"), bytes.HasPrefix(p.rest(), []byte("//")):
-			p.skipTo("\n")
-		case bytes.HasPrefix(p.rest(), []byte("/*")):
-			p.skipTo("*/")
-			p.advance(2)
-		default:
-			return
+// nestsTooDeeply protects the stack, because the library's parser is recursive and has no limit.
+func nestsTooDeeply(b []byte) bool {
+	const maxOperators = 20_000
+	tokens, _ := hclsyntax.LexConfig(b, "", hcl.InitialPos)
+	depth, operators := 0, 0
+	for _, t := range tokens {
+		switch t.Type {
+		case hclsyntax.TokenOBrace, hclsyntax.TokenOBrack, hclsyntax.TokenOParen, hclsyntax.TokenTemplateInterp:
+			depth++
+		case hclsyntax.TokenCBrace, hclsyntax.TokenCBrack, hclsyntax.TokenCParen, hclsyntax.TokenTemplateSeqEnd:
+			depth = max(depth-1, 0)
+		case hclsyntax.TokenBang, hclsyntax.TokenMinus, hclsyntax.TokenQuestion, hclsyntax.TokenStar, hclsyntax.TokenTemplateControl:
+			operators++ // these nest without brackets
+		}
+		if depth > maxDepth || operators > maxOperators {
+			return true
 		}
 	}
+	return false
 }
 
-// entries calls read for each entry of a map or list, and moves past the closing bracket.
-func (p *terraformParser) entries(read func()) {
-	for p.skip(",\n"); p.at < len(p.text) && !p.isAt("}])"); p.skip(",\n") {
-		read()
+// terraformReader converts HCL's syntax tree to nodes.
+type terraformReader struct {
+	text  []byte
+	lines lineIndex
+}
+
+func (r terraformReader) sourceOf(e hcl.Expression) string {
+	return string(e.Range().SliceBytes(r.text))
+}
+
+// field gives the value the position of its key.
+func (r terraformReader) field(key string, at hcl.Range, value *Node) Field {
+	value.Line, value.Column = r.lines.position(at.Start.Byte)
+	return Field{Key: key, Line: value.Line, Column: value.Column, Value: value}
+}
+
+func (r terraformReader) body(b *hclsyntax.Body) *Node {
+	n := &Node{Kind: MapNode, Line: 1, Column: 1}
+	for _, a := range b.Attributes {
+		n.Fields = append(n.Fields, r.field(a.Name, a.NameRange, r.value(a.Expr)))
 	}
-	p.advance(1)
-}
-
-// fields parses the attributes and nested blocks of a block or map, and adds them to n.
-func (p *terraformParser) fields(n *Node) {
-	p.entries(func() {
-		line, column := p.lines.position(p.at)
-		key := string(terraformWord.Find(p.rest()))
-		if p.advance(len(key)); key == "" {
-			key = p.operand().Value
-		}
-		for p.skip(""); p.isAt(`"`); p.skip("") {
-			p.quoted() // a block's label
-		}
-		if p.isAt("=:") {
-			p.advance(1)
-		}
-		if p.skip(""); !p.isAt(",\n}])") {
-			value := p.value()
-			value.Line, value.Column = line, column
-			if p.secretFragments[line] == 0 {
-				n.Fields = append(n.Fields, Field{Key: key, Line: line, Column: column, Value: value})
-			}
-		}
-	})
+	for _, block := range b.Blocks {
+		n.Fields = append(n.Fields, r.field(block.Type, block.TypeRange, r.body(block.Body)))
+	}
+	slices.SortFunc(n.Fields, func(a, b Field) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
 	n.markDuplicates()
+	return n
 }
 
-// value parses an expression. If the expression has several operands, value returns only the largest map among them,
-// which is where a connector's settings would be.
-func (p *terraformParser) value() *Node {
-	first := p.operand()
-	if p.skip(""); p.isAt(",\n}])") {
-		return first
+func (r terraformReader) value(e hclsyntax.Expression) *Node {
+	n := &Node{Kind: StringNode, Value: TerraformExpression}
+	n.Line, n.Column = r.lines.position(e.Range().Start.Byte)
+	switch e := e.(type) {
+	case *hclsyntax.ObjectConsExpr:
+		n.Kind, n.Value = MapNode, ""
+		for _, item := range e.Items {
+			n.Fields = append(n.Fields, r.field(r.key(item.KeyExpr), item.KeyExpr.Range(), r.value(item.ValueExpr)))
+		}
+		n.markDuplicates()
+	case *hclsyntax.TupleConsExpr:
+		n.Kind, n.Value = ListNode, ""
+		for _, item := range e.Exprs {
+			n.Items = append(n.Items, r.value(item))
+		}
+	case *hclsyntax.TemplateExpr:
+		n.Value = r.template(e, e.Parts...)
+	case *hclsyntax.TemplateWrapExpr:
+		n.Value = r.template(e, e.Wrapped)
+	case *hclsyntax.ParenthesesExpr:
+		return r.value(e.Expression)
+	case *hclsyntax.FunctionCallExpr:
+		if len(e.Args) == 1 && slices.Contains([]string{"jsonencode", "yamlencode", "tomap"}, e.Name) {
+			return largerMap(n, r.value(e.Args[0]))
+		}
+		return r.computedFrom(n, e.Args...)
+	case *hclsyntax.ConditionalExpr:
+		return r.computedFrom(n, e.TrueResult, e.FalseResult)
+	case *hclsyntax.IndexExpr:
+		if choices, isMap := e.Collection.(*hclsyntax.ObjectConsExpr); isMap {
+			return r.computedFrom(n, choices)
+		}
+	default:
+		switch word := r.sourceOf(e); {
+		case word == "true", word == "false":
+			n.Kind, n.Value = BoolNode, word
+		case terraformNumber.MatchString(word):
+			n.Kind, n.Value = NumberNode, word
+		case terraformWord.MatchString(word):
+			n.Value = "${" + word + "}"
+		}
 	}
-	largest := largerMap(&Node{Kind: StringNode, Value: TerraformExpression}, first)
-	for ; !p.isAt(",\n}])"); p.skip("") {
-		largest = largerMap(largest, p.operand())
+	return n
+}
+
+func (r terraformReader) key(e hclsyntax.Expression) string {
+	if word := r.sourceOf(e); terraformWord.MatchString(word) {
+		return word
 	}
-	onlyConverts := first.Value == "${jsonencode}" || first.Value == "${yamlencode}" || first.Value == "${tomap}"
-	if largest.IsKind(MapNode) && !onlyConverts && largest.Field(TerraformExpression) == nil {
-		largest.Fields = append(largest.Fields, Field{Key: TerraformExpression, Line: largest.Line, Column: largest.Column, Value: &Node{}})
+	return r.value(e.(*hclsyntax.ObjectConsKeyExpr).Wrapped).Value
+}
+
+// computedFrom returns the largest map among the operands, which is where a connector's settings would be, or else the placeholder.
+func (r terraformReader) computedFrom(placeholder *Node, operands ...hclsyntax.Expression) *Node {
+	n := placeholder
+	for _, operand := range operands {
+		n = largerMap(n, r.value(operand))
 	}
-	return largest
+	if n.IsKind(MapNode) && n.Field(TerraformExpression) == nil {
+		n.Fields = append(n.Fields, Field{Key: TerraformExpression, Line: n.Line, Column: n.Column, Value: &Node{}})
+	}
+	return n
 }
 
 func largerMap(a, b *Node) *Node {
@@ -138,94 +166,30 @@ func largerMap(a, b *Node) *Node {
 	return a
 }
 
-// operand parses a literal, a reference, a bracketed part or one other character. It always moves on, except at the end of the file.
-func (p *terraformParser) operand() *Node {
-	n := &Node{Kind: StringNode, Value: TerraformExpression}
-	n.Line, n.Column = p.lines.position(p.at)
-	switch word := string(terraformWord.Find(p.rest())); {
-	case p.isAt(`"`):
-		n.Value = terraformUnescaper.Replace(p.quoted())
-	case p.isAt("{[(") && p.depth < maxTerraformDepth:
-		return p.bracketed(n)
-	case terraformHeredoc.Match(p.rest()):
-		n.Value = p.heredoc()
-	case word == "":
-		p.advance(1)
-	default:
-		p.advance(len(word))
-		n.Value = "${" + word + "}"
-		if word == "true" || word == "false" {
-			n.Kind, n.Value = BoolNode, word
-		} else if terraformNumber.MatchString(word) {
-			n.Kind, n.Value = NumberNode, word
+// template returns the text of a string, with a placeholder for each part that Terraform computes.
+func (r terraformReader) template(whole hclsyntax.Expression, parts ...hclsyntax.Expression) string {
+	if source := r.sourceOf(whole); strings.HasPrefix(source, "<<") {
+		return heredocText(source)
+	}
+	var text strings.Builder
+	for _, part := range parts {
+		if literal, ok := part.(*hclsyntax.LiteralValueExpr); ok && literal.Val.Type() == cty.String {
+			text.WriteString(literal.Val.AsString())
+		} else {
+			text.WriteString("${" + r.sourceOf(part) + "}")
 		}
 	}
-	return n
+	return text.String()
 }
 
-// bracketed parses a map, a list, a loop or the arguments of a function. expression is the placeholder for the last two.
-func (p *terraformParser) bracketed(expression *Node) *Node {
-	bracket, isLoop := p.text[p.at], terraformLoop.Match(p.rest())
-	n := &Node{Kind: ListNode, Line: expression.Line, Column: expression.Column}
-	p.advance(1)
-	p.depth++
-	defer func() { p.depth-- }()
-	if bracket == '{' && !isLoop {
-		n.Kind = MapNode
-		p.fields(n)
-		return n
+// heredocText returns the lines of a here-document as the file has them, so that a finding in them keeps its position.
+// The form <<- removes the indentation of the first line from all of them.
+func heredocText(source string) string {
+	head, body, _ := strings.Cut(strings.ReplaceAll(source, "\r\n", "\n"), "\n")
+	body = body[:strings.LastIndexByte(body, '\n')+1] // without the closing word
+	if !strings.HasPrefix(head, "<<-") {
+		return body
 	}
-	p.entries(func() { n.Items = append(n.Items, p.value()) })
-	if bracket == '[' && !isLoop {
-		return n
-	}
-	for _, argument := range n.Items {
-		if !isLoop {
-			expression = largerMap(expression, argument)
-		}
-	}
-	return expression
-}
-
-// quoted returns the raw content of a string. A quote inside an interpolation, as in "${join(",", x)}", does not end it.
-func (p *terraformParser) quoted() string {
-	p.advance(1)
-	start, open := p.at, 0
-	for ; !p.isAt("\n") && (open > 0 || !p.isAt(`"`)); p.advance(1) {
-		switch {
-		case p.isAt(`\`):
-			p.advance(1)
-		case bytes.HasPrefix(p.rest(), []byte("${")):
-			open++
-		case p.isAt("}"):
-			open = max(open-1, 0)
-		}
-	}
-	content := string(p.text[start:p.at])
-	if p.isAt(`"`) {
-		p.advance(1)
-	} else if p.secretFragments == nil {
-		p.secretFragments = secret.FindFragments(SplitLines(p.text))
-	}
-	return content
-}
-
-// heredoc returns the lines of a here-document. The form <<- removes the indentation of the first line from all of them.
-func (p *terraformParser) heredoc() string {
-	head := terraformHeredoc.FindSubmatch(p.rest())
-	p.advance(len(head[0]))
-	indent := ""
-	if len(head[1]) > 0 {
-		indent = strings.Repeat(" ", len(p.rest())-len(bytes.TrimLeft(p.rest(), " ")))
-	}
-	var body strings.Builder
-	for line := range bytes.Lines(p.rest()) {
-		if bytes.Equal(bytes.TrimSpace(line), head[2]) {
-			p.skipTo("\n")
-			break
-		}
-		body.WriteString(strings.TrimPrefix(strings.TrimRight(string(line), "\r\n"), indent) + "\n")
-		p.advance(len(line))
-	}
-	return body.String()
+	indent := body[:len(body)-len(strings.TrimLeft(body, " "))]
+	return strings.ReplaceAll("\n"+body, "\n"+indent, "\n")[1:]
 }

@@ -16,9 +16,8 @@ import (
 // maxNodes limits the number of nodes after YAML aliases are expanded.
 const maxNodes = 1_000_000
 
-// ParseYAML parses the non-empty YAML documents in b. Aliases and merge keys are expanded; duplicate keys are kept, with their positions.
-func ParseYAML(name string, b []byte) ([]Doc, error) {
-	text := StripBOM(b)
+// ParseYAML parses the non-empty YAML documents in text. Aliases and merge keys are expanded; duplicate keys are kept, with their positions.
+func ParseYAML(name string, text []byte) ([]Doc, error) {
 	r := &yamlReader{name: name, b: text, ix: newLineIndex(text), expanding: map[*yaml.Node]bool{}}
 	if err := r.checkNotTemplate(); err != nil {
 		return nil, err

@@ -14,8 +14,8 @@ import (
 )
 
 // addConfiguration loads a file that was recognized as a configuration.
-func (l *LoadedFiles) addConfiguration(name string, b []byte) error {
-	file, kind := loader.File{Name: name, Bytes: b}, loader.KindOf(b)
+func (l *LoadedFiles) addConfiguration(file loader.File) error {
+	name, kind := file.Name, loader.KindOf(file.Bytes)
 	l.Configs = append(l.Configs, file)
 	hasMainFile := l.Deployment != nil || l.Snapshot != nil
 	if kind == loader.DedicatedFile && (hasMainFile || len(l.Strimzi) > 0) {
@@ -66,7 +66,7 @@ func (l *LoadedFiles) UseRunningConnectors(worker collect.ConnectWorker, connect
 		if err != nil {
 			return err
 		}
-		if err := l.addConfiguration("connector "+c.Name, document); err != nil {
+		if err := l.addConfiguration(loader.File{Name: "connector " + c.Name, Bytes: document}); err != nil {
 			return err
 		}
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // Options specifies the files to load and how to interpret them. Values are unparsed user input.
@@ -155,12 +156,13 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 		defer f.Close()
 		in = f
 	}
-	head, r := limit.Peek(in)
+	start, r := limit.Peek(in)
+	head := textfile.Decode(start)
 	switch {
 	case snapshotfile.IsSnapshotFile(head), snapshotfile.IsTarGz(head):
 		return l.addSnapshot(name, r)
 	case isLog(head):
-		log, err := logs.ReadLog(name, r) // streamed, as logs can be large
+		log, err := logs.ReadLog(name, textfile.NewReader(r)) // streamed, as logs can be large
 		// With --offline, a file that is not a usable log gets a note instead of an error.
 		if foreign, is := errors.AsType[*logs.Error](err); is && foreign.Err == nil && l.offline {
 			t := &paste.ParsedFile{InputFile: snapshot.InputFile{File: name, IgnoredLines: foreign.Lines}}
@@ -182,13 +184,14 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 	if err != nil {
 		return ReadError(err, "specify a readable mm2.properties, snapshot, log or other input")
 	}
-	if snapshotfile.IsSnapshotFile(b) {
+	file := loader.NewFile(name, b)
+	if snapshotfile.IsSnapshotFile(file.Bytes) {
 		return l.addSnapshot(name, limit.WithSize(bytes.NewReader(b), int64(len(b))))
 	}
 	if err := limit.Configuration.Check(name, int64(len(b))); err != nil {
 		return problem.Wrap(problem.Usage, err)
 	}
-	return l.addText(tag, name, b)
+	return l.addText(tag, file)
 }
 
 func isLog(head []byte) bool { return logs.IsLog(head) && !paste.IsPastedOutput(head) }
@@ -203,7 +206,7 @@ func IsLogFile(name string) bool {
 		return false
 	}
 	defer f.Close()
-	head, _ := limit.Peek(f)
+	head, _ := limit.Peek(textfile.NewReader(f))
 	return isLog(head) && !snapshotfile.IsSnapshotFile(head) && !snapshotfile.IsTarGz(head)
 }
 
@@ -236,25 +239,25 @@ var (
 )
 
 // addText classifies a text file by content as a configuration, saved worker status or pasted text, and adds it.
-func (l *LoadedFiles) addText(tag, name string, b []byte) error {
-	plain, _ := confdoc.DecodeUTF16(b)
-	kind := confdoc.DetectFormat(plain)
+func (l *LoadedFiles) addText(tag string, f loader.File) error {
+	name, b := f.Name, f.Bytes
+	kind := confdoc.DetectFormat(b)
 	isTree := kind == confdoc.FormatJSON || kind == confdoc.FormatYAML
-	isPasted := tag != "" || paste.IsPastedOutput(plain[:min(len(plain), limit.HeadBytes)])
+	isPasted := tag != "" || paste.IsPastedOutput(b[:min(len(b), limit.HeadBytes)])
 	switch {
-	case isTree && configuresConnectors(plain):
-		if workerStatusPattern.Match(plain) {
-			l.Pasted = append(l.Pasted, workerStatusFile(name, plain))
+	case isTree && configuresConnectors(b):
+		if workerStatusPattern.Match(b) {
+			l.Pasted = append(l.Pasted, workerStatusFile(name, b))
 		}
-		return l.addConfiguration(name, b)
+		return l.addConfiguration(f)
 	case !isPasted && loader.IsTerraformConfig(b):
-		return l.addConfiguration(name, b)
-	case isPasted, workerStatusPattern.Match(plain), logs.IsLog(plain):
+		return l.addConfiguration(f)
+	case isPasted, workerStatusPattern.Match(b), logs.IsLog(b):
 		l.addPaste(tag, name, b)
-	case kind == confdoc.FormatProperties && propertiesPattern.Match(plain):
-		return l.addConfiguration(name, b)
+	case kind == confdoc.FormatProperties && propertiesPattern.Match(b):
+		return l.addConfiguration(f)
 	default:
-		l.unrecognized = append(l.unrecognized, loader.File{Name: name, Bytes: b})
+		l.unrecognized = append(l.unrecognized, f)
 	}
 	return nil
 }
@@ -273,12 +276,11 @@ func (l *LoadedFiles) resolveRemainingFiles() error {
 	isTicket := l.HasKafkaToolOutput() || l.offline && hasText
 	isConfigured := l.HasConfiguration() || l.Snapshot != nil
 	for i, f := range l.unrecognized {
-		plain, _ := confdoc.DecodeUTF16(f.Bytes)
 		text := texts[i]
-		isProse := confdoc.DetectFormat(plain) != confdoc.FormatJSON && len(text.Documents) == 0 && !settingPattern.Match(plain)
+		isProse := confdoc.DetectFormat(f.Bytes) != confdoc.FormatJSON && len(text.Documents) == 0 && !settingPattern.Match(f.Bytes)
 		if isTicket || isProse && (isConfigured || l.offline) || text.Log != nil {
 			l.Pasted = append(l.Pasted, assemble.LabeledFile{ParsedFile: text})
-		} else if err := l.addConfiguration(f.Name, f.Bytes); err != nil {
+		} else if err := l.addConfiguration(f); err != nil {
 			return err
 		}
 	}

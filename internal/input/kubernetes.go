@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 )
@@ -60,7 +61,7 @@ func (l *LoadedFiles) addResources() error {
 		if len(l.Strimzi) > 0 && !kube.IsReference(l.MainFileName) {
 			return problem.Usagef("%s: specify resources either as files or as kmm2/NAME, not both", l.MainFileName)
 		}
-		if err := l.addConfiguration(r.Reference, r.YAML); err != nil {
+		if err := l.addConfiguration(loader.File{Name: r.Reference, Bytes: r.YAML}); err != nil {
 			return err
 		}
 	}

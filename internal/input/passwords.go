@@ -24,7 +24,6 @@ func (l *LoadedFiles) Passwords() *secret.Passwords {
 
 // addPasswordsOfText ignores syntax errors, which loading the text has reported.
 func addPasswordsOfText(passwords *secret.Passwords, text []byte) {
-	text = confdoc.PlainText(text)
 	if format := confdoc.DetectFormat(text); format == confdoc.FormatJSON || format == confdoc.FormatYAML {
 		documents, _ := confdoc.ParseJSONOrYAML("", text)
 		for _, document := range documents {

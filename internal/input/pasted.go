@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
@@ -65,7 +66,7 @@ func (l *LoadedFiles) configureFromPastes() {
 				continue
 			}
 			texts := l.Configs
-			if err := l.addConfiguration(t.File, d.BytesAtOriginalLines()); err != nil {
+			if err := l.addConfiguration(loader.File{Name: t.File, Bytes: d.BytesAtOriginalLines()}); err != nil {
 				l.Configs = texts
 				t.AddMissingDataNote(d.Line, "this configuration cannot be used: "+err.Error())
 				continue

@@ -59,7 +59,7 @@ func (l *LoadedFiles) addReturnResources() error {
 			continue
 		}
 		l.Resources = append(l.Resources, back.Resource)
-		if err := l.addConfiguration(back.Reference, back.Resource.YAML); err != nil {
+		if err := l.addConfiguration(loader.File{Name: back.Reference, Bytes: back.Resource.YAML}); err != nil {
 			return err
 		}
 	}

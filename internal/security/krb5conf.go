@@ -12,9 +12,9 @@ import (
 
 	"github.com/jcmturner/gokrb5/v8/config"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // krb5Profile is a Kerberos configuration, read by the rules of MIT Kerberos (krb5.conf(5)). gokrb5's own reader ignores includes, keeps
@@ -67,7 +67,7 @@ func (p *krb5Profile) include(name string) error {
 	if err != nil {
 		return err
 	}
-	return p.parse(string(confdoc.PlainText(text)), p.include)
+	return p.parse(string(textfile.Decode(text)), p.include)
 }
 
 func (p *krb5Profile) includeDirectory(dir string) error {

@@ -13,10 +13,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // tokenEndpoint requests OAuth 2 tokens (RFC 6749) exactly as Kafka's and Strimzi's clients do. An OAuth library would URL-encode the
@@ -228,7 +228,7 @@ func fileTokenSource(p props, key, file string) tokenSource {
 	return func(context.Context) (secret.Text, error) {
 		b, err := p.readFile(key, file)
 		if err == nil {
-			last = secret.New(string(confdoc.PlainText(b)))
+			last = secret.New(string(textfile.Decode(b)))
 		}
 		token, invalid := validateToken(p, key, strings.TrimSpace(last.Reveal()))
 		if invalid != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -154,7 +155,7 @@ func readClientProperties(file string) ([]security.Property, error) {
 	if err != nil {
 		return nil, problem.Usagef("%v; specify a Kafka client properties file", err)
 	}
-	p, diags := conf.ParseSettings(file, confdoc.PlainText(b))
+	p, diags := conf.ParseSettings(file, textfile.Decode(b))
 	if err := confdoc.FirstFatalError(diags); err != nil {
 		return nil, problem.Wrap(problem.Usage, err)
 	}

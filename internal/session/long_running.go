@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // Fork returns a session that shares the clients of s and what they have read of internal topics. It has its own Request, so
@@ -44,7 +45,7 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 			return false
 		}
 		now, err := limit.Configuration.ReadFile(f.Name)
-		return err == nil && !bytes.Equal(now, f.Bytes)
+		return err == nil && !bytes.Equal(textfile.Decode(now), f.Bytes)
 	})
 }
 

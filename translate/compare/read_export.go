@@ -1,48 +1,26 @@
 package compare
 
 import (
-	"bufio"
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // exportStart matches the first fields of an export, also after jq has indented it.
 var exportStart = lazy.MustCompile(`^\W*"topic": ?"[^"]*",\s*"targetTopic": ?"[^"]*",\s*"partition": ?\d+,\s*"offset": ?\d+,` +
 	`\s*"timestamp": ?-?\d+,\s*"status":`)
 
-// IsExport tells an export by the start of its file, in any encoding.
-func IsExport(head []byte) bool { return exportStart.Match(confdoc.PlainText(head)) }
-
-// skipByteOrderMark refuses UTF-16, which a script that replays the lines cannot read either.
-func skipByteOrderMark(r io.Reader) (io.Reader, error) {
-	const mark = "\uFEFF"
-	text := bufio.NewReader(r)
-	head, err := text.Peek(8)
-	switch _, isWide := confdoc.DecodeUTF16(head); {
-	case err != nil && !errors.Is(err, io.EOF):
-		return nil, err
-	case isWide:
-		return nil, errors.New("it is in UTF-16; convert it to UTF-8")
-	case bytes.HasPrefix(head, []byte(mark)):
-		_, _ = text.Discard(len(mark)) // it is in the buffer
-	}
-	return text, nil
-}
+// IsExport tells an export by the start of its file.
+func IsExport(head []byte) bool { return exportStart.Match(head) }
 
 // ReadExport returns the topics, partitions and offset ranges of an export, as a Report that has nothing else.
 func ReadExport(r io.Reader) (*Report, error) {
-	text, err := skipByteOrderMark(r)
-	if err != nil {
-		return nil, err
-	}
-	report, lines := emptyReport(), json.NewDecoder(text)
+	report, lines := emptyReport(), json.NewDecoder(textfile.NewReader(r))
 	for number := 1; ; number++ {
 		var line struct {
 			Topic, Status string

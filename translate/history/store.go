@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // DefaultDir is where the waves are kept, unless --dir says otherwise.
@@ -173,7 +174,7 @@ func (s Store) Read(name string) (*Wave, error) {
 	if err != nil {
 		return nil, err
 	}
-	w, err := parseWave(text)
+	w, err := parseWave(textfile.Decode(text))
 	if err == nil && w.Name != name {
 		return nil, fmt.Errorf("this is a copy of the file of wave %q", w.Name)
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
 )
@@ -30,10 +29,9 @@ var toolVersion = lazy.MustCompile(`"version":\s*"([^"]*)"`)
 // take many times a file's size in memory.
 const maxReformattedBytes = 8 << 20
 
-// parseWave parses the file of a wave and verifies its digest. It accepts another encoding or layout, as editors, jq
+// parseWave parses the file of a wave and verifies its digest. It accepts another layout, as editors, jq
 // and version control leave it, but no changed value.
 func parseWave(text []byte) (*Wave, error) {
-	text = confdoc.PlainText(text)
 	var head struct {
 		SchemaVersion   int
 		Command, Digest string

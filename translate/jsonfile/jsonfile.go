@@ -10,8 +10,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // UnsupportedFormat returns the error for a file whose schema version (has) this release cannot read. knows is the
@@ -40,7 +40,7 @@ func Decode(r io.Reader, kind string, size limit.Size, version int, into any, tr
 	if err != nil {
 		return fmt.Errorf("reading the %s: %w", kind, err)
 	}
-	b = confdoc.PlainText(b)
+	b = textfile.Decode(b)
 	// Fast path: a valid file is parsed only once. The code below only finds out what is wrong with an invalid one.
 	if tryDecode(b) {
 		return nil

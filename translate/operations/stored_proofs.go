@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -18,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -92,7 +92,7 @@ func headOfRegularFile(path string) []byte {
 	}
 	defer f.Close()
 	head, _ := limit.Peek(f)
-	return confdoc.PlainText(head)
+	return textfile.Decode(head)
 }
 
 // AddStoredProofs gives each flow of snap the proofs, obstacles and saved offsets in the files that still hold.
@@ -288,9 +288,9 @@ func (p *ProofFile) readEvidence() (none storedEvidence, _ error) {
 
 func readPlanOrJournal(file io.Reader) (none storedEvidence, _ error) {
 	encoded, r := limit.Peek(file)
-	switch head := confdoc.PlainText(encoded); {
+	switch head := textfile.Decode(encoded); {
 	case apply.IsJournal(head):
-		if _, isUTF16 := confdoc.DecodeUTF16(encoded); isUTF16 {
+		if textfile.EncodingOf(encoded) == textfile.UTF16 {
 			return none, errors.New("the journal was converted to UTF-16; convert it back to UTF-8")
 		}
 		journal, err := apply.ReadJournal(r)

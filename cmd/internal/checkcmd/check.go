@@ -26,6 +26,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 type checkOptions struct {
@@ -146,7 +147,9 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 	o.effectiveChanges = func(before, after []fix.File) []string {
 		return lint.DiffEffectiveSettings(o.toLoaderFiles(before), o.toLoaderFiles(after), opts)
 	}
-	guard := func(f fix.File, edited []byte) bool { return lint.IsSafeEdit(o.toLoaderFile(f), edited, opts) }
+	guard := func(f fix.File, edited []byte) bool {
+		return f.Encoding != textfile.UTF16 && lint.IsSafeEdit(o.toLoaderFile(f), edited, opts) // no patch applies to UTF-16
+	}
 	return o.run(ctx, toFixFiles(files), func(texts []fix.File) []finding.Finding {
 		return fix.AttachSafeEdits(texts, lint.Run(o.toLoaderFiles(texts), opts), guard)
 	})
@@ -246,15 +249,17 @@ func (o *checkOptions) readOne(name string) ([]loader.File, error) {
 		defer f.Close()
 		in = f
 	}
-	b, err := limit.Configuration.ReadAll(name, in)
+	stored, err := limit.Configuration.ReadAll(name, in)
 	if err != nil {
 		return nil, input.ReadError(err, "specify a readable MirrorMaker 2 configuration")
 	}
-	if script := loader.ParseScript(name, b); script != nil {
-		if script.IsEmpty() {
+	file := loader.NewFile(name, stored)
+	b := file.Bytes
+	if file.Extract = loader.ParseScript(name, b); file.Extract != nil {
+		if file.Extract.IsEmpty() {
 			return nil, &notConfigError{name: name}
 		}
-		return []loader.File{{Name: name, Bytes: b, Extract: script}}, nil
+		return []loader.File{file}, nil
 	}
 	isOther := lint.IsParsableNonMM2File(b) || lint.IsUnrelatedTemplate(b)
 	if o.SkipOthers {
@@ -263,7 +268,7 @@ func (o *checkOptions) readOne(name string) ([]loader.File, error) {
 	if isOther && !loader.IsConnectWorkerConfig(b) {
 		return nil, &notConfigError{name: name}
 	}
-	return []loader.File{{Name: name, Bytes: b}}, nil
+	return []loader.File{file}, nil
 }
 
 // notConfigError means that a file is not a MirrorMaker 2 configuration. Such a file is skipped, because a pre-commit hook passes every

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // readConfigDir returns the files under root that look like MirrorMaker 2's, also those that cannot be read, and those of Connect
@@ -57,7 +58,7 @@ func isPlainText(path string) bool { return strings.EqualFold(filepath.Ext(path)
 
 // readFoundFile returns nothing for an unrelated file.
 func readFoundFile(path string, warnings io.Writer) ([]loader.File, error) {
-	b, err := limit.Configuration.ReadFile(path)
+	stored, err := limit.Configuration.ReadFile(path)
 	if _, isTooLarge := errors.AsType[*limit.Error](err); isTooLarge {
 		if isPlainText(path) && !output.FileHasFormat(path, loader.IsBareConfiguration) {
 			return nil, nil
@@ -67,6 +68,8 @@ func readFoundFile(path string, warnings io.Writer) ([]loader.File, error) {
 	if err != nil {
 		return nil, err
 	}
+	file := loader.NewFile(path, stored)
+	b := file.Bytes
 	if isPlainText(path) && !loader.IsBareConfiguration(b) {
 		return nil, nil
 	}
@@ -78,9 +81,10 @@ func readFoundFile(path string, warnings io.Writer) ([]loader.File, error) {
 	}
 	switch script := loader.ParseScript(path, b); {
 	case script != nil && !script.IsEmpty():
-		return []loader.File{{Name: path, Bytes: b, Extract: script.OnlySent()}}, nil
+		file.Extract = script.OnlySent()
+		return []loader.File{file}, nil
 	case script == nil && (mayBeMM2File(path, b) || loader.IsConnectWorkerConfig(b)):
-		return []loader.File{{Name: path, Bytes: b}}, nil
+		return []loader.File{file}, nil
 	}
 	return nil, nil
 }
@@ -98,7 +102,7 @@ func readLargeFile(path string, warnings io.Writer) ([]loader.File, error) {
 		return nil, err
 	}
 	defer f.Close()
-	start, err := io.ReadAll(io.LimitReader(f, limit.Configuration.Bytes))
+	start, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), limit.Configuration.Bytes))
 	if err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ func (o *checkRun) toLoaderFile(t fix.File) loader.File {
 	if script, ok := o.scripts[t.Name]; ok && bytes.Equal(script.Bytes, t.Bytes) {
 		return script
 	}
-	f := loader.File{Name: t.Name, Bytes: t.Bytes}
+	f := loader.File{Name: t.Name, Bytes: t.Bytes, Encoding: t.Encoding}
 	if !o.isFoundScript[t.Name] {
 		return f
 	}
@@ -42,7 +42,7 @@ func (o *checkRun) toLoaderFiles(texts []fix.File) []loader.File {
 func toFixFiles(files []loader.File) []fix.File {
 	texts := make([]fix.File, len(files))
 	for i, f := range files {
-		texts[i] = fix.File{Name: f.Name, Bytes: f.Bytes}
+		texts[i] = fix.File{Name: f.Name, Bytes: f.Bytes, Encoding: f.Encoding}
 	}
 	return texts
 }

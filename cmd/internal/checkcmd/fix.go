@@ -70,7 +70,7 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		if string(t.Bytes) == string(texts[i].Bytes) {
 			continue
 		}
-		if err := replaceFile(t.Name, texts[i].Bytes, t.Bytes); err != nil {
+		if err := replaceFile(t.Name, texts[i].Stored(), t.Stored()); err != nil {
 			return nil, problem.Usagef("--fix: %s cannot be replaced: %w; make the file and its directory writable, or get "+
 				"the fixes from --diff", t.Name, err)
 		}

@@ -17,7 +17,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
@@ -88,7 +87,7 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 	judge := func(texts []fix.File) []finding.Finding {
 		sources := slices.Clone(s.Sources) // cloned because an interrupted lint goroutine may still be reading the slice
 		for i, t := range texts {
-			sources[i].Text, _ = confdoc.DecodeUTF16(t.Bytes)
+			sources[i].Text = t.Bytes
 		}
 		var r suppress.Result
 		if input.RunOrAbandon(ctx, func() {

@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // SettingsFile is the default of --settings: the file that names a deployment, and has its accepted findings.
@@ -31,7 +32,7 @@ func ReadSettings(given string) (*settingsfile.Settings, error) {
 	b, err := limit.Credentials.ReadFile(name)
 	switch {
 	case err == nil:
-		s, err := settingsfile.Parse(name, b)
+		s, err := settingsfile.Parse(name, textfile.Decode(b))
 		if err == nil {
 			err = s.RefuseFutureTimes(time.Now())
 		}

@@ -6,13 +6,12 @@ import (
 	"path/filepath"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 )
 
@@ -85,8 +84,7 @@ func readShardReport(name string) (*compare.Report, error) {
 		return nil, problem.Usagef("%v; specify the files that the shards wrote with -o json=FILE", err)
 	}
 	defer file.Close()
-	text := transform.NewReader(file, unicode.BOMOverride(transform.Nop)) // PowerShell's > writes UTF-16
-	report, err := compare.ReadShardReport(limit.WithSize(text, limit.SizeOf(file)))
+	report, err := compare.ReadShardReport(limit.WithSize(textfile.NewReader(file), limit.SizeOf(file)))
 	if err != nil {
 		return nil, problem.Usagef("%s cannot be merged: %v", name, err)
 	}

@@ -3,6 +3,8 @@ package output
 import (
 	"io"
 	"os"
+
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // FileHasFormat reports whether the start of a regular file matches a format. It returns false for pipes, because reading would consume
@@ -15,7 +17,7 @@ func FileHasFormat(file string, format func(head []byte) bool) bool {
 	return format(head)
 }
 
-// ReadHead returns the first 4 KB of a file, which is enough to recognize its format.
+// ReadHead returns the first 4 KB of a file's text, which is enough to recognize its format.
 func ReadHead(file string) ([]byte, error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -23,6 +25,6 @@ func ReadHead(file string) ([]byte, error) {
 	}
 	defer f.Close()
 	head := make([]byte, 4096)
-	n, _ := io.ReadFull(f, head)
+	n, _ := io.ReadFull(textfile.NewReader(f), head)
 	return head[:n], nil
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 type recordsOptions struct {
@@ -154,7 +155,7 @@ func splitRecordAndConfigFiles(names []string) (records, configs []string, err e
 		if err != nil {
 			return nil, nil, problem.Usagef("%v; specify a file of records or an mm2.properties", err)
 		}
-		head, err := io.ReadAll(io.LimitReader(f, limit.HeadBytes))
+		head, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), limit.HeadBytes))
 		f.Close()
 		if err != nil {
 			return nil, nil, problem.Usagef("%s: %v", n, err)
@@ -175,8 +176,7 @@ func isEvidence(head []byte) bool {
 
 // holdsRecords reports whether the start of a file contains a MirrorMaker 2 record, in Kafka's text format or as JSON.
 func holdsRecords(head []byte) bool {
-	text, _ := confdoc.DecodeUTF16(head)
-	for line := range strings.Lines(string(confdoc.StripBOM(text))) {
+	for line := range strings.Lines(string(head)) {
 		if formatters.IsText(line) || strings.Contains(line, `"key_b64"`) {
 			return true
 		}

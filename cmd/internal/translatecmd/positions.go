@@ -11,12 +11,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 	"github.com/mm2doctor/mm2doctor/translate/offsetsfile"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
@@ -63,8 +63,7 @@ func (o *translateOptions) readOffsetsFile() ([]byte, error) {
 	} else {
 		text, err = limit.Offsets.ReadFile(o.FromFile)
 	}
-	text, _ = confdoc.DecodeUTF16(text)
-	return text, err
+	return textfile.Decode(text), err
 }
 
 // parseOffsetsFile parses the --from-file CSV. Rows without a group are source offsets to translate. With a single literal --group they are

@@ -10,12 +10,17 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 type File struct {
-	Name  string
-	Bytes []byte
+	Name     string
+	Bytes    []byte // decoded
+	Encoding textfile.Encoding
 }
+
+// Stored returns the content for the disk or for a patch. A file in UTF-16 is never edited.
+func (f File) Stored() []byte { return f.Encoding.RestoreMark(f.Bytes) }
 
 // ApplyResult holds the edited files, the findings that were fixed, and those that remain.
 type ApplyResult struct {
@@ -121,7 +126,10 @@ func Diff(before, after []File, hiddenLinesOf func(File) []string) string {
 		for _, line := range hiddenLinesOf(t) {
 			isHidden[strings.TrimSpace(line)] = true
 		}
-		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, func(line string) bool { return isSecret(line) || isHidden[strings.TrimSpace(line)] })
+		out += confdoc.UnifiedDiff(t.Name, t.Stored(), after[i].Stored(), func(line string) bool {
+			line = strings.TrimPrefix(line, "\uFEFF") // a patch has the first line as it is stored
+			return isSecret(line) || isHidden[strings.TrimSpace(line)]
+		})
 	}
 	return out
 }

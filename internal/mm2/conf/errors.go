@@ -53,14 +53,6 @@ func checkIsProperties(name string, b []byte) error {
 		return &Error{File: name, Summary: what,
 			Reason: "connect-mirror-maker reads a Java properties file, with lines such as clusters = a, b", Fix: next}
 	}
-	if _, wide := confdoc.DecodeUTF16(b); wide {
-		return &Error{
-			File:    name,
-			Summary: "the file is encoded as UTF-16",
-			Reason:  "Java expects a different encoding and finds no settings in it",
-			Fix:     "save it as UTF-8 without a byte order mark",
-		}
-	}
 	switch kind := confdoc.DetectFormat(b); kind {
 	case confdoc.FormatEmpty:
 		return fail("the file contains no settings", "pass the mm2.properties that MirrorMaker 2 was started with")

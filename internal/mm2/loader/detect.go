@@ -14,7 +14,6 @@ import (
 
 // MentionsMM2Config reports whether b is, contains or mentions a MirrorMaker 2 configuration. Other files are skipped when scanning a directory.
 func MentionsMM2Config(b []byte) bool {
-	b, _ = confdoc.DecodeUTF16(b)
 	if e := ParseScript("", b); e != nil {
 		return !e.IsEmpty()
 	}
@@ -31,7 +30,7 @@ func MentionsMM2Config(b []byte) bool {
 			return MentionsMM2Config(text)
 		}
 		return len(b) < 1<<20 && bytes.Contains(text, []byte("->")) && !bytes.HasPrefix(text, []byte{0x1f, 0x8b}) &&
-			isMM2Properties(bytes.TrimLeft(text, "\xFF\xFE"))
+			isMM2Properties(text)
 	case confdoc.FormatJSON, confdoc.FormatYAML:
 		if ownReport.Match(b) {
 			return false
@@ -110,7 +109,7 @@ func detectFormat(b []byte) confdoc.Format {
 	if confdoc.StartsAsJSON(b) {
 		return confdoc.FormatJSON
 	}
-	if b := confdoc.StripBOM(b); resourceHead.Match(b) && resourceKind.Match(b) || confdoc.HasSecret(b) {
+	if resourceHead.Match(b) && resourceKind.Match(b) || confdoc.HasSecret(b) {
 		return confdoc.FormatYAML // a Kubernetes resource, even if it mostly holds embedded properties
 	}
 	if text, marks := maskTemplates(b, false); len(marks) > 0 {
@@ -166,7 +165,7 @@ func IsParsable(b []byte) bool {
 
 // IsBareConfiguration tells a configuration from notes that quote one.
 func IsBareConfiguration(b []byte) bool {
-	if b = confdoc.PlainText(b); !LooksLikeMM2(b) || IsScript("", b) {
+	if !LooksLikeMM2(b) || IsScript("", b) {
 		return false
 	}
 	if IsStructured(b) {
@@ -177,7 +176,7 @@ func IsBareConfiguration(b []byte) bool {
 
 // HasOnlyClustersKey reports whether "clusters" is all that properties have of MirrorMaker 2. Other applications have that key too.
 func HasOnlyClustersKey(b []byte) bool {
-	if b = confdoc.PlainText(b); detectFormat(b) != confdoc.FormatProperties || confdoc.IsTerraform(b) || LooksLikeMM2(b) {
+	if detectFormat(b) != confdoc.FormatProperties || confdoc.IsTerraform(b) || LooksLikeMM2(b) {
 		return false
 	}
 	p, _ := confdoc.ParseProperties("", b)

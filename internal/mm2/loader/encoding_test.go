@@ -21,7 +21,7 @@ spec:
 `
 	for text, isFault := range map[string]bool{resource: false, "clusters = a, b\n": true} {
 		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(text))
-		file := File{Name: "f", Bytes: wide}
+		file := NewFile("f", wide)
 		c, err := LoadExact(file, mm2.Version{})
 		if (err != nil) != isFault || (len(c.Strimzi) == 1) == isFault {
 			t.Errorf("%q: %d resources, %v", text, len(c.Strimzi), err)

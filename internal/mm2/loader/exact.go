@@ -4,6 +4,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // Kind is a type of configuration file that LoadExact can read.
@@ -17,18 +18,7 @@ const (
 	TerraformFile
 )
 
-// decodeManifest converts a Kubernetes manifest in UTF-16, as PowerShell's > writes it, to UTF-8. kubectl reads such a
-// file, and Java never sees it. Any other file is returned as is.
-func decodeManifest(b []byte) []byte {
-	if text, isUTF16 := confdoc.DecodeUTF16(b); isUTF16 && kindOfText(text) == StrimziFile {
-		return text
-	}
-	return b
-}
-
-func KindOf(b []byte) Kind { return kindOfText(decodeManifest(b)) }
-
-func kindOfText(b []byte) Kind {
+func KindOf(b []byte) Kind {
 	switch format := confdoc.DetectFormat(b); {
 	case IsScript("", b):
 		return DedicatedFile
@@ -59,17 +49,25 @@ type Configuration struct {
 // LoadExact reads one file by the rules of release v. Unlike Load, it renders no templates and tolerates no syntax
 // errors, since what it returns decides which clusters are contacted and which ACLs are granted.
 func LoadExact(f File, v mm2.Version) (c Configuration, err error) {
-	f.Bytes = decodeManifest(f.Bytes)
+	if f.isUnreadableUTF16() {
+		return c, &conf.Error{
+			File:    f.Name,
+			Summary: "the file is encoded as UTF-16",
+			Reason:  "Java expects a different encoding and finds no settings in it",
+			Fix:     "save it as UTF-8 without a byte order mark",
+		}
+	}
 	if e := f.extract(); e != nil {
+		f.Encoding = textfile.Unmarked // a mark in front of the script is not in the file that it writes
 		if f.Bytes, err = onlyPropertiesOf(f.Name, e); err != nil {
 			return c, err
 		}
 	}
-	switch kindOfText(f.Bytes) {
+	switch KindOf(f.Bytes) {
 	case TerraformFile:
 		return loadExactTerraform(f, v)
 	case WorkerFile:
-		worker := parseWorker(f)
+		worker := parseWorker(f.asProperties())
 		c.Worker = &worker
 	case StrimziFile:
 		c.Strimzi, err = conf.ParseStrimzi(f.Name, f.Bytes, v)
@@ -77,7 +75,7 @@ func LoadExact(f File, v mm2.Version) (c Configuration, err error) {
 		c.Documents, err = confdoc.ParseJSONOrYAML(f.Name, f.Bytes)
 		c.Connectors = conf.FindConnectors(c.Documents)
 	case DedicatedFile:
-		if c.Dedicated, err = conf.ParseMM2Properties(f.Name, f.Bytes, v); c.Dedicated != nil {
+		if c.Dedicated, err = conf.ParseMM2Properties(f.Name, f.asProperties().Bytes, v); c.Dedicated != nil {
 			err = nil // the deployment lists its problems, and can be diagnosed in spite of them
 		}
 	}
@@ -98,6 +96,9 @@ func onlyPropertiesOf(name string, e *Extract) ([]byte, error) {
 }
 
 func loadExactTerraform(f File, v mm2.Version) (Configuration, error) {
+	if _, err := confdoc.ParseTerraform(f.Name, f.Bytes); err != nil {
+		return Configuration{}, err
+	}
 	found := Load([]File{f}, v)
 	c := Configuration{Connectors: connectorsAmong(found.Items)}
 	for _, item := range found.Items {

@@ -45,7 +45,7 @@ func maskVariables(b []byte) (text []byte, marks []int, extended map[int]bool) {
 	if !bytes.Contains(b, []byte("$")) && !bytes.Contains(b, []byte(maskChar)) {
 		return b, nil, nil
 	}
-	text, extended = bytes.Clone(confdoc.StripBOM(b)), map[int]bool{}
+	text, extended = bytes.Clone(b), map[int]bool{}
 	var open []int
 	previous := -1 // the last byte before i that is no space
 	for i := 0; i < len(text); i++ {

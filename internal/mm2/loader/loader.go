@@ -9,13 +9,33 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 type File struct {
-	Name  string
-	Bytes []byte
+	Name     string
+	Bytes    []byte // decoded
+	Encoding textfile.Encoding
 	// Extract, if set, is read instead of Bytes. It saves Load from parsing a script again.
 	Extract *Extract
+}
+
+// NewFile decodes a file as it was read.
+func NewFile(name string, stored []byte) File {
+	return File{Name: name, Bytes: textfile.Decode(stored), Encoding: textfile.EncodingOf(stored)}
+}
+
+// WithText returns the file as it would be after an edit.
+func (f File) WithText(text []byte) File {
+	return File{Name: f.Name, Bytes: text, Encoding: f.Encoding}
+}
+
+// asProperties returns the file as Java reads properties: a byte order mark is part of the first key.
+func (f File) asProperties() File { return File{Name: f.Name, Bytes: f.Encoding.RestoreMark(f.Bytes)} }
+
+// isUnreadableUTF16 is false for a Kubernetes manifest, which kubectl decodes and Java never sees.
+func (f File) isUnreadableUTF16() bool {
+	return f.Encoding == textfile.UTF16 && KindOf(f.Bytes) != StrimziFile
 }
 
 // extract returns nil unless the file is a shell script.
@@ -145,9 +165,7 @@ func (l *loader) add(item Item) { l.Items = append(l.Items, item) }
 func (l *loader) loadFile(f File) {
 	start := Position{f.Name, 1, 1}
 	l.Templates[f.Name] = &Template{}
-	f.Bytes = decodeManifest(f.Bytes)
-	if text, isUTF16 := confdoc.DecodeUTF16(f.Bytes); isUTF16 {
-		f.Bytes = text
+	if f.isUnreadableUTF16() {
 		l.add(SyntaxError{Kind: EncodedAsUTF16, At: start})
 	}
 	if e := f.extract(); e != nil {
@@ -177,7 +195,7 @@ func (l *loader) loadFile(f File) {
 			l.add(SyntaxError{Kind: NoSettings, At: start})
 		}
 	default:
-		l.loadProperties(f, false)
+		l.loadProperties(f.asProperties(), false)
 	}
 }
 

@@ -177,7 +177,7 @@ func collapsePositions(n, at *confdoc.Node) {
 // alignWithFile pads a file embedded in YAML with blank lines and uniform indentation, which all parsers ignore, so that its line and
 // column numbers match the YAML file's. It returns false unless the text appears there line for line, as in a block scalar.
 func alignWithFile(file []byte, v *confdoc.Node, text []byte) ([]byte, bool) {
-	lines := strings.Split(string(confdoc.StripBOM(file)), "\n")
+	lines := strings.Split(string(file), "\n")
 	out := bytes.Repeat([]byte("\n"), v.Line)
 	shown := strings.Split(string(text), "\n")
 	for i, s := range strings.Split(v.Value, "\n") {

@@ -108,7 +108,7 @@ func maskLine(line []byte, at int, json bool) (marks []int) {
 
 // unmaskValues restores the original text of the string values that contain masked placeholders.
 func unmaskValues(docs []confdoc.Doc, file []byte) {
-	lines := bytes.Split(confdoc.StripBOM(file), []byte("\n"))
+	lines := bytes.Split(file, []byte("\n"))
 	var walk func(n *confdoc.Node)
 	walk = func(n *confdoc.Node) {
 		if n == nil {

@@ -14,7 +14,7 @@ import (
 // Quotable is the part of a file that a report may quote: no command of a script, and nothing of a Kubernetes Secret. The values of
 // secret settings still have to be masked.
 type Quotable struct {
-	Text []byte // in UTF-8, on the lines of the file
+	Text []byte // on the lines of the file
 	// IsExtract is true if an edit of Text would not fit the file.
 	IsExtract          bool
 	HasConnectorScript bool // the file is a script with connector JSON
@@ -23,8 +23,7 @@ type Quotable struct {
 }
 
 func QuotableOf(f File) Quotable {
-	original, _ := confdoc.DecodeUTF16(f.Bytes)
-	q := Quotable{Text: original}
+	q := Quotable{Text: f.Bytes}
 	if f.Extract = f.extract(); f.Extract != nil {
 		q.Text, q.HasConnectorScript = f.Extract.text, f.Extract.hasConnectorJSON()
 		q.IsExtract = q.HasConnectorScript || len(f.Extract.documents) > 1
@@ -32,7 +31,7 @@ func QuotableOf(f File) Quotable {
 	q.Text = quotableText(f, q.Text)
 
 	shown := strings.Split(string(q.Text), "\n")
-	for i, line := range strings.Split(string(original), "\n") {
+	for i, line := range strings.Split(string(f.Bytes), "\n") {
 		if i < len(shown) && line == shown[i] {
 			continue
 		}

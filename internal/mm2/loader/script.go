@@ -8,23 +8,20 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
-
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 )
 
 // ParseScript returns the configuration in a shell script, or nil if the file is no script.
-func ParseScript(name string, b []byte) *Extract {
-	if !IsScript(name, b) {
+func ParseScript(name string, text []byte) *Extract {
+	if !IsScript(name, text) {
 		return nil
 	}
-	text, isUTF16 := confdoc.DecodeUTF16(b)
 	switch {
 	case isInOtherLanguage(name):
 		return &Extract{unread: unreadIn(withoutCommentLines(text), OtherLanguage), text: blank(text)}
-	case isUTF16, hasCarriageReturnsAsLineEnds(text): // no shell runs it
+	case hasCarriageReturnsAsLineEnds(text): // no shell runs it
 		return &Extract{unread: unreadIn(text, InvalidScript), text: blank(text)}
 	}
-	return extractScript(b)
+	return extractScript(text)
 }
 
 // hasCarriageReturnsAsLineEnds is false for CR LF. A shell takes lines that end in CR alone for one, usually a comment.

@@ -34,7 +34,6 @@ func isInOtherLanguage(name string) bool {
 // IsScript tells commands from a manifest that only contains some. The shell's grammar cannot decide this, since it accepts most
 // properties files. Code in another language counts too, because it must not be quoted either.
 func IsScript(name string, text []byte) bool {
-	text = confdoc.PlainText(text)
 	switch {
 	case hasInterpreterLine(text), isInOtherLanguage(name):
 		return true

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -29,7 +28,6 @@ func FuzzScript(f *testing.F) {
 		if e := ParseScript(file.Name, script); e != nil && !e.IsEmpty() {
 			Load([]File{file, {Name: "found.sh", Extract: e.OnlySent()}}, mm2.Version{})
 		}
-		script, _ = confdoc.DecodeUTF16(script)
 		if got, want := bytes.Count(QuotableOf(file).Text, []byte("\n")), bytes.Count(script, []byte("\n")); got != want {
 			t.Errorf("the extract has %d lines, and the script %d", got, want)
 		}

@@ -22,7 +22,7 @@ type SyntaxError struct {
 type SyntaxErrorKind int
 
 const (
-	Unparsable SyntaxErrorKind = iota // invalid JSON or YAML
+	Unparsable SyntaxErrorKind = iota // invalid JSON, YAML or Terraform
 	EncodedAsUTF16
 	InMarkdownFence
 	CommentInJSON

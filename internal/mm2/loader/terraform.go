@@ -24,11 +24,15 @@ var nestingFields = []string{"spec", "clusters", "target", "mirrors", "source", 
 func IsTerraformConfig(b []byte) bool { return confdoc.IsTerraform(b) && terraformMentionsMM2(b) }
 
 func (l *loader) loadTerraform(f File) {
-	docs := confdoc.ParseTerraform(f.Name, f.Bytes)
+	root, err := confdoc.ParseTerraform(f.Name, f.Bytes)
+	if err != nil {
+		l.addTerraformFailure(f, err)
+		return
+	}
 	template := l.Templates[f.Name]
 	template.scan(nil, f.Bytes)
 	hasResource := bytes.Contains(f.Bytes, []byte("KafkaMirrorMaker2"))
-	docs[0].Root.Walk(func(_ []string, x confdoc.Field) {
+	root.Walk(func(_ []string, x confdoc.Field) {
 		for i := range x.Value.Fields {
 			if c := &x.Value.Fields[i]; c.Key == "connector_configuration" {
 				c.Key = "connectorConfiguration" // the field's name in the MSK Connect API
@@ -45,8 +49,19 @@ func (l *loader) loadTerraform(f File) {
 		}
 	})
 	// Each block is loaded by itself: blocks of one type share a key, but do not override each other as fields would.
-	for _, block := range docs[0].Root.Fields {
+	for _, block := range root.Fields {
 		l.loadObject(f, block.Value)
+	}
+}
+
+// addTerraformFailure records a syntax error, unless the file is a template, which may be valid once it is rendered.
+func (l *loader) addTerraformFailure(f File, err error) {
+	l.hasUnparsableText = true
+	e := newParseError(f, err)
+	if _, marks := maskTemplates(f.Bytes, false); len(marks) > 0 {
+		l.add(Unread{Reason: UnparsableTemplate, At: e.At})
+	} else {
+		l.add(e)
 	}
 }
 

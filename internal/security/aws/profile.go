@@ -12,9 +12,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // FromProfile returns the credentials of a profile in the shared AWS files, following its source_profile, role or web identity. The
@@ -102,7 +102,7 @@ func (l CredentialsLoader) loadProfile(name string) (map[string]string, string, 
 		if file == config && name != "default" {
 			head = "profile " + name
 		}
-		for k, v := range parseINISection(confdoc.PlainText(b), head) {
+		for k, v := range parseINISection(textfile.Decode(b), head) {
 			found, out[k] = true, v
 		}
 	}
@@ -116,7 +116,7 @@ func (l CredentialsLoader) loadProfile(name string) (map[string]string, string, 
 func parseINISection(text []byte, head string) map[string]string {
 	out := map[string]string{}
 	in := false
-	s := bufio.NewScanner(bytes.NewReader(bytes.TrimPrefix(text, []byte("\ufeff"))))
+	s := bufio.NewScanner(bytes.NewReader(text))
 	for s.Scan() {
 		line := s.Text()
 		switch trimmed := strings.TrimSpace(line); {

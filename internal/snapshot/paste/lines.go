@@ -6,7 +6,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 )
@@ -28,7 +27,6 @@ var (
 )
 
 func splitAndCleanLines(b []byte) []line {
-	b, _ = confdoc.DecodeUTF16(b)
 	text := strings.ToValidUTF8(string(b), "\uFFFD")
 	if strings.ContainsAny(text, "\x1b<") {
 		text = escapes.ReplaceAllString(text, "")

@@ -8,20 +8,20 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/longjson"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // IsJSONObject reports whether head is the start of a JSON object, as every snapshot is.
 func IsJSONObject(head []byte) bool {
-	return bytes.HasPrefix(bytes.TrimLeft(confdoc.PlainText(head), " \t\r\n"), []byte("{"))
+	return bytes.HasPrefix(bytes.TrimLeft(head, " \t\r\n"), []byte("{"))
 }
 
 // IsSnapshotJSON reports whether b looks like snapshot JSON: an object with the keys schemaVersion, taken and clusters.
 func IsSnapshotJSON(b []byte) bool {
-	b = bytes.TrimLeft(confdoc.PlainText(b), " \t\r\n")
+	b = bytes.TrimLeft(b, " \t\r\n")
 	if !IsJSONObject(b) {
 		return false
 	}
@@ -53,7 +53,7 @@ func ReadJSON(name string, r io.Reader) (*snapshot.Snapshot, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: incomplete snapshot: the file is truncated or unreadable (%w); copy or capture it again", name, err)
 	}
-	text = bytes.TrimRight(confdoc.PlainText(text), " \t\r\n")
+	text = bytes.TrimRight(textfile.Decode(text), " \t\r\n")
 	var s snapshot.Snapshot
 	err = json.Unmarshal(text, &s)
 	if syntax, is := errors.AsType[*json.SyntaxError](err); is {
