@@ -17,7 +17,7 @@ func TestRecordsFromHandSavedFiles(t *testing.T) {
 		{"\uFEFF" + syncLine, syncLine, "", 0},
 		{"# of Monday\n" + syncLine, syncLine, "saved:1: not a record", exit.Finding},
 		{"```\n" + syncLine + "```\n", syncLine, "saved:3: not a record", exit.Finding},
-		{"\xff\xfe" + strings.Join(strings.Split(syncLine, ""), "\x00") + "\x00", "", "UTF-16", exit.Usage},
+		{"\xff\xfe" + strings.Join(strings.Split(syncLine, ""), "\x00") + "\x00", syncLine, "", 0},
 	} {
 		testfiles.ChdirWithFiles(t, map[string]string{"saved": c.text})
 		if exitCode, out, errs := run("records", "offset-syncs", "saved"); exitCode != c.exitCode || out != c.out || !strings.Contains(errs, c.says) {

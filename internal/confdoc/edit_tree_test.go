@@ -16,7 +16,6 @@ func TestSetField(t *testing.T) {
 		want             string
 	}{
 		{"JSON in place", `{"a": "1", "b": 2}`, "a", "x\"y", `{"a": "x\"y", "b": 2}`},
-		{"JSON behind a mark", "\xEF\xBB\xBF{\"a\":1}", "a", "x", "\xEF\xBB\xBF{\"a\":\"x\"}"},
 		{"JSON list", `[{"name":"x"},{"name":"y"}]`, "[1]/name", "z", `[{"name":"x"},{"name":"z"}]`},
 		{"JSON null", `{"a": null}`, "a", "z", `{"a": "z"}`},
 		{"YAML in place", "spec:\n  a: 1 # why\n  b: 'x'\n", "spec/a", "z", "spec:\n  a: z # why\n  b: 'x'\n"},

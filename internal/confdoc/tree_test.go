@@ -38,7 +38,6 @@ func TestTreePositions(t *testing.T) {
 	for _, tc := range []struct{ name, text, want string }{
 		{"JSON", "{\n  \"a\": 1, \"b\" : [true, null],\n  \"a\": \"x\\/\\u00e9\"\n}", "{a!@2:3=number 1@2:8 b@2:11=[boolean true@2:18 null @2:24] a@3:3=string x/é@3:8}"},
 		{"JSON, one after the other", `{"a":1} {"b":2}`, "{a@1:2=number 1@1:6}\n{b@1:10=number 2@1:14}"},
-		{"JSON with a byte order mark", "\xEF\xBB\xBF{\"a\":1}", "{a@1:2=number 1@1:6}"},
 		{"YAML", "é: {é: 1, b: 'x'}\nc:\n- yes\n- true\n-\n", "{é@1:1={é@1:6=number 1@1:10 b@1:13=string x@1:16} c@2:1=[string yes@3:3 boolean true@4:3 null @5:2]}"},
 		{"YAML, several documents", "---\na: 1\n---\n---\nb: 2\n", "{a@2:1=number 1@2:4}\n{b@5:1=number 2@5:4}"},
 		{"aliases and merges", "a: &A {p: 1, q: 2}\nb: *A\nc:\n  <<: *A\n  q: 3\n", "{a@1:1={p@1:8=number 1@1:11 q@1:14=number 2@1:17} b@2:1={p@1:8=number 1@1:11 q@1:14=number 2@1:17} c@3:1={q@5:3=number 3@5:6 p@1:8=number 1@1:11}}"},

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 const exportOfTwoTopics = `{"topic":"orders","partition":0,"offset":5,"status":"missing","value":"x"}
@@ -39,12 +41,11 @@ func TestExportSavedByAnEditor(t *testing.T) {
 	wide := strings.Join(strings.Split(line, ""), "\x00") + "\x00"
 	for text, want := range map[string]string{
 		"\uFEFF" + line:   "<nil>",
-		"\xff\xfe" + wide: "it is in UTF-16; convert it to UTF-8",
-		wide:              "it is in UTF-16; convert it to UTF-8",
+		"\xff\xfe" + wide: "<nil>",
 		line + line[:40]:  "it is cut off in record 2",
 	} {
 		report, err := ReadExport(strings.NewReader(text))
-		if fmt.Sprint(err) != want || err == nil && report.Topics[0].RecordRanges[0].Source.First != 5 || !IsExport([]byte(text)) {
+		if fmt.Sprint(err) != want || err == nil && report.Topics[0].RecordRanges[0].Source.First != 5 || !IsExport(textfile.Decode([]byte(text))) {
 			t.Errorf("%q: %+v, %v", text, report, err)
 		}
 	}

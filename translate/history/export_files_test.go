@@ -92,7 +92,7 @@ func TestUnrecordedExportIsUsedOrItsFaultIsNamed(t *testing.T) {
 	whole := exportText(966, 983)
 	for text, want := range map[string]string{
 		"\uFEFF" + whole:       "17 true 1 []",
-		"\xff\xfe{\x00":        "13 false 0 [it is in UTF-16; convert it to UTF-8]",
+		"\xff\xfe{\x00":        "13 false 0 [it is cut off in record 1]",
 		whole[:len(whole)-9]:   "13 false 0 [it is cut off in record 17]",
 		exportText(65, 70):     "13 false 0 [its offsets are those of another failover]",
 		exportText(3000, 3010): "13 false 0 [its offsets are those of another failover]",

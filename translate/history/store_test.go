@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -98,7 +99,7 @@ func TestOnlyAnUnchangedWaveIsRead(t *testing.T) {
 		"foreign":         {[]byte(`{"schemaVersion": 1, "command": "translate", "digest": "x"}`), "not the file of a wave"},
 		"newer":           {replace(`"schemaVersion":1`, fmt.Sprint(`"schemaVersion":`, WaveFormat+1)), "needs a newer mm2doctor"},
 	} {
-		if _, err := parseWave(c.text); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if _, err := parseWave(textfile.Decode(c.text)); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v; want %q", name, err, c.want)
 		}
 	}

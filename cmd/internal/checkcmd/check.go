@@ -148,7 +148,7 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 		return lint.DiffEffectiveSettings(o.toLoaderFiles(before), o.toLoaderFiles(after), opts)
 	}
 	guard := func(f fix.File, edited []byte) bool {
-		return f.Encoding != textfile.UTF16 && lint.IsSafeEdit(o.toLoaderFile(f), edited, opts) // no patch applies to UTF-16
+		return o.encodings[f.Name] != textfile.UTF16 && lint.IsSafeEdit(o.toLoaderFile(f), edited, opts) // no patch applies to UTF-16
 	}
 	return o.run(ctx, toFixFiles(files), func(texts []fix.File) []finding.Finding {
 		return fix.AttachSafeEdits(texts, lint.Run(o.toLoaderFiles(texts), opts), guard)

@@ -41,9 +41,10 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		return nil, err
 	}
 	changes := o.settingChanges(texts, r.Files)
+	before, after := o.asStored(texts), o.asStored(r.Files)
 	if o.Diff {
 		hiddenLinesOf := func(t fix.File) []string { return loader.QuotableOf(o.toLoaderFile(t)).HiddenLines }
-		d := fix.Diff(withRelativeNames(texts), withRelativeNames(r.Files), hiddenLinesOf)
+		d := fix.Diff(withRelativeNames(before), withRelativeNames(after), hiddenLinesOf)
 		if d != "" && len(changes) > 0 { // the diff stays valid: patch and git apply ignore text before its header
 			d = "# Effective settings after this change, by flow:\n#   " + strings.Join(changes, "\n#   ") + "\n" + d
 		}
@@ -70,7 +71,7 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		if string(t.Bytes) == string(texts[i].Bytes) {
 			continue
 		}
-		if err := replaceFile(t.Name, texts[i].Stored(), t.Stored()); err != nil {
+		if err := replaceFile(t.Name, before[i].Bytes, after[i].Bytes); err != nil {
 			return nil, problem.Usagef("--fix: %s cannot be replaced: %w; make the file and its directory writable, or get "+
 				"the fixes from --diff", t.Name, err)
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // checkRun holds the parts of the check command that do not depend on the lint rules: suppressions, severities, fixes, output formats and
@@ -40,6 +41,7 @@ type checkRun struct {
 	effectiveChanges func(before, after []fix.File) []string
 	// scripts has the scripts as they were read, by name. isFoundScript says which of them come from a directory.
 	scripts       map[string]loader.File
+	encodings     map[string]textfile.Encoding
 	isFoundScript map[string]bool
 	streams       *term.Streams
 	now           func() time.Time

@@ -14,13 +14,9 @@ import (
 )
 
 type File struct {
-	Name     string
-	Bytes    []byte // decoded
-	Encoding textfile.Encoding
+	Name  string
+	Bytes []byte
 }
-
-// Stored returns the content for the disk or for a patch. A file in UTF-16 is never edited.
-func (f File) Stored() []byte { return f.Encoding.RestoreMark(f.Bytes) }
 
 // ApplyResult holds the edited files, the findings that were fixed, and those that remain.
 type ApplyResult struct {
@@ -122,12 +118,13 @@ func findingKey(f *finding.Finding) string {
 func Diff(before, after []File, hiddenLinesOf func(File) []string) string {
 	out := ""
 	for i, t := range before {
-		isSecret, isHidden := finding.SecretLineMatcher(t.Bytes), map[string]bool{}
-		for _, line := range hiddenLinesOf(t) {
+		decoded := File{t.Name, textfile.Decode(t.Bytes)} // a patch needs the files as they are stored
+		isSecret, isHidden := finding.SecretLineMatcher(decoded.Bytes), map[string]bool{}
+		for _, line := range hiddenLinesOf(decoded) {
 			isHidden[strings.TrimSpace(line)] = true
 		}
-		out += confdoc.UnifiedDiff(t.Name, t.Stored(), after[i].Stored(), func(line string) bool {
-			line = strings.TrimPrefix(line, "\uFEFF") // a patch has the first line as it is stored
+		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, func(line string) bool {
+			line = strings.TrimPrefix(line, "\uFEFF")
 			return isSecret(line) || isHidden[strings.TrimSpace(line)]
 		})
 	}

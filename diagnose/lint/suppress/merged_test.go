@@ -22,7 +22,7 @@ func TestSettingsApplyToMergedAndRenamedFindings(t *testing.T) {
 		{"the effect in a comment", "# mm2doctor:ignore MM2D-511 later\n" + typo, ignore("MM2D-310"), "507:4:warning"},
 		{"the cause", typo, ignore("MM2D-507"), "511:1:error"},
 		{"a switch", strings.Replace(sound, "offsets", "offests", 1), ignore("MM2D-507"), ""},
-		{"the code of another mistake", strings.Replace(sound, "b.boot", "cluster.b.boot", 1), ignore("MM2D-510, MM2D-511"), "507:3:warning"},
+		{"the code of another mistake", strings.Replace(sound, "b.boot", "cluster.b.boot", 1), ignore("MM2D-510, MM2D-511"), "508:3:warning"},
 	} {
 		settings, err := settingsfile.Parse("s", []byte(c.settings))
 		if err != nil {

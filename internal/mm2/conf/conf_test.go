@@ -238,7 +238,6 @@ func TestErrorsExplainJavaParsingSurprises(t *testing.T) {
 	const addresses = "a.bootstrap.servers = a:1\nb.bootstrap.servers = b:1\n"
 	for text, want := range map[string]string{
 		"\ufeffclusters = a, b\n" + addresses:                  "save the file without the byte order mark",
-		"\xff\xfec\x00=\x00a\x00":                              "encoded as UTF-16",
 		addresses + "clusters = \"a, b\"\na->b.enabled = true": "the quotes are part of the value; set clusters = a, b",
 		addresses + "clusters = a, b\na->b.enabled = \"true\"": "the quotes are part of the value; set a->b.enabled = true",
 	} {

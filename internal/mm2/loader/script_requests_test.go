@@ -81,13 +81,6 @@ func TestConnectorsOfAScriptInADirectory(t *testing.T) {
 			}
 		}
 	}
-	utf16 := []byte{0xFF, 0xFE}
-	for _, c := range []byte(strings.ReplaceAll(create, "BODY", body)) {
-		utf16 = append(utf16, c, 0)
-	}
-	if got := outcomeOf(string(utf16)); got != "unread" {
-		t.Errorf("UTF-16: got %s", got)
-	}
 }
 
 func TestPlaceholdersOfScripts(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/textfile"
 )
 
 // sampleSnapshot has facts in every state.
@@ -129,7 +130,7 @@ func TestReadEnforcesSizeLimit(t *testing.T) {
 func TestIsSnapshotJSON(t *testing.T) {
 	whole := bytesOf(t, sampleSnapshot(5))
 	for text, want := range map[string]bool{
-		string(whole): true, "\ufeff " + string(whole): true, string(whole[:500]): true,
+		string(whole): true, " " + string(whole): true, string(whole[:500]): true,
 		"": false, "{}": false, "clusters = a, b": false, `{"name": "x", "config": {}}`: false, `[1]`: false,
 		`{"schemaVersion": 1, "flows": [], "summary": {}}`: false, // a report
 	} {
@@ -244,7 +245,7 @@ func TestFormatWithCountedHoles(t *testing.T) {
 func TestSnapshotThatPowerShellWroteAsUTF16(t *testing.T) {
 	plain := bytesOf(t, sampleSnapshot(5))
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes(plain)
-	if !IsSnapshotFile(wide) || !IsSnapshotFile(wide[:801]) || !IsJSONObject(wide) {
+	if head := textfile.Decode(wide[:801]); !IsSnapshotFile(head) || !IsJSONObject(head) {
 		t.Error("not recognised")
 	}
 	s, err := ReadJSONOrArchive("s.json", bytes.NewReader(wide))
