@@ -22,15 +22,16 @@ type progress struct {
 	delay time.Duration
 
 	busySince time.Time
-	// line returns the progress text, given how long the current step has lasted. It is set to nil when other output is
-	// written, which ends the step.
-	line      func(time.Duration) string
+	// line returns the progress text, given how long the current step has lasted, and how long it has yet to wait. It is set to
+	// nil when other output is written, which ends the step.
+	line      func(lasted, left time.Duration) string
 	step      string
 	stepSince time.Time
 	redraw    *time.Timer
+	waitEnd   time.Time // of the wait that is under way; otherwise in the past
 }
 
-func (p *progress) begin(step string, line func(time.Duration) string) {
+func (p *progress) begin(step string, line func(lasted, left time.Duration) string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	// If the step is unchanged, keep its start time, so that the elapsed time shown keeps growing.
@@ -52,7 +53,7 @@ func (p *progress) draw() {
 	wait := p.delay - time.Since(p.busySince)
 	if wait <= 0 {
 		p.shown, wait = true, p.delay
-		io.WriteString(p.err, eraseLine+p.line(time.Since(p.stepSince)))
+		io.WriteString(p.err, eraseLine+p.line(time.Since(p.stepSince), time.Until(p.waitEnd)))
 	}
 	if p.redraw != nil {
 		p.redraw.Reset(wait)
@@ -113,10 +114,12 @@ func (s *Streams) ShowProgress(text string) {
 	if !ok {
 		return
 	}
-	e.line.begin(text, func(lasted time.Duration) string {
+	e.line.begin(text, func(lasted, left time.Duration) string {
 		screen := s.ErrScreen()
 		line := screen.Sanitize(text) + " " + screen.Ellipsis()
-		if lasted >= 2*time.Second {
+		if left > 0 {
+			line += " " + (left + time.Second - 1).Truncate(time.Second).String() + " left"
+		} else if lasted >= 2*time.Second {
 			line += " " + lasted.Truncate(time.Second).String()
 		}
 		if screen.MaxTableWidth > 1 {
@@ -124,6 +127,16 @@ func (s *Streams) ShowProgress(text string) {
 		}
 		return line
 	})
+}
+
+// CountDown makes the progress line show the time that is left of a wait which begins now.
+func (s *Streams) CountDown(wait time.Duration) {
+	const shortestWait = 2 * time.Second // shorter ones are mostly polls, and the step goes on after them
+	if e, ok := s.Err.(*stream); ok && wait >= shortestWait {
+		e.line.mu.Lock()
+		defer e.line.mu.Unlock()
+		e.line.waitEnd = time.Now().Add(wait)
+	}
 }
 
 // EndProgress erases the progress line. The next step is shown only after progressDelay has passed again.

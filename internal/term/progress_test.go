@@ -1,6 +1,7 @@
 package term
 
 import (
+	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,7 +12,7 @@ func TestProgressIsShownOnlyWhileACommandIsBusy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var screen strings.Builder
 		p := &progress{err: &screen, delay: progressDelay}
-		step := func(name string) { p.begin(name, func(d time.Duration) string { return name + " " + d.String() }) }
+		step := func(name string) { p.begin(name, func(d, _ time.Duration) string { return name + " " + d.String() }) }
 		expectAfter := func(d time.Duration, want string) {
 			t.Helper()
 			time.Sleep(d)
@@ -31,5 +32,20 @@ func TestProgressIsShownOnlyWhileACommandIsBusy(t *testing.T) {
 		step("comparing")
 		p.erase()
 		expectAfter(time.Minute, "|comparing 0s|")
+	})
+}
+
+func TestAWaitShowsTheTimeThatIsLeft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var screen strings.Builder
+		p := &progress{err: &screen, delay: progressDelay}
+		s := &Streams{Err: &stream{file: os.Stderr, line: p}}
+		s.ShowProgress("watching")
+		s.CountDown(3 * time.Second)
+		time.Sleep(2500 * time.Millisecond)
+		s.EndProgress()
+		if got, want := strings.ReplaceAll(screen.String(), eraseLine, "|"), "|watching ... 2s left|watching ... 1s left|"; got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
 	})
 }

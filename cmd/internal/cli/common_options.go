@@ -38,7 +38,11 @@ type CommonOptions struct {
 }
 
 func NewCommonOptions(s *term.Streams) CommonOptions {
-	o := CommonOptions{Streams: s, Now: time.Now, Sleep: session.Sleep}
+	o := CommonOptions{Streams: s, Now: time.Now}
+	o.Sleep = func(ctx context.Context, d time.Duration) error {
+		s.CountDown(d)
+		return session.Sleep(ctx, d)
+	}
 	o.SharePacers()
 	if s.Clock != nil {
 		o.Now, o.Sleep = s.Clock.Now, s.Clock.Sleep
