@@ -8,14 +8,23 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// DefaultQuietPeriod is twice the default of a consumer's auto.commit.interval.ms.
+const DefaultQuietPeriod = 10 * time.Second
+
 // Options configures applying, resuming, rolling back and verifying a plan. The zero value has safe defaults.
 type Options struct {
 	Tool finding.ToolInfo
 	// DryRun stops after the checks, without writing to the target or the journal.
 	DryRun bool
-	// IdleCheckDuration is the delay between the two reads that check that nobody commits for a group. 0 means 10 s; negative means no delay.
+	// IdleCheckDuration is the delay between the two reads that check that nobody commits for a group. 0 means
+	// DefaultQuietPeriod; negative means no delay.
 	IdleCheckDuration time.Duration
-	MaxPlanAge        time.Duration // 0 means plan.MaxAge
+	// PlanReadAt, if not zero, is when this process read the offsets in the plan, by Now. That counts as the first of the two reads.
+	PlanReadAt time.Time
+	// AreQuiet, if not nil, may save the delay. It reports whether no consumer of these target groups is known to have committed
+	// during the last DefaultQuietPeriod, or could have started unseen.
+	AreQuiet   func(ctx context.Context, targetGroups []string) bool
+	MaxPlanAge time.Duration // 0 means plan.MaxAge
 	// Parallel is the number of groups committed concurrently. 0 derives it from the number of groups. Journal order is unaffected.
 	Parallel int
 	// BatchSize is how many groups are read, journaled and committed together. 0 means 50. An all-or-nothing plan is a single batch.
@@ -39,7 +48,7 @@ type Options struct {
 
 func (o *Options) setDefaults() {
 	if o.IdleCheckDuration == 0 {
-		o.IdleCheckDuration = 10 * time.Second
+		o.IdleCheckDuration = DefaultQuietPeriod
 	}
 	if o.BatchSize <= 0 {
 		o.BatchSize = 50

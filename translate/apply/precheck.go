@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -59,8 +60,8 @@ func refusalFromPlan(r *plan.Refusal) *Refusal {
 }
 
 // precheck refuses the groups that no longer match the plan. It reads each group twice, to detect clients that still
-// commit offsets.
-func (e *engine) precheck(ctx context.Context, js []*groupJob) error {
+// commit offsets. plannedAt is when this process read the offsets that the jobs expect, or zero.
+func (e *engine) precheck(ctx context.Context, js []*groupJob, plannedAt time.Time) error {
 	js = slices.DeleteFunc(slices.Clone(js), func(j *groupJob) bool {
 		return j.refusal != nil || !j.hasPendingWork()
 	})
@@ -70,17 +71,13 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob) error {
 	// Two reads, IdleCheckDuration apart, show whether a client still commits. Do the first now, so that other reads
 	// overlap the wait.
 	first := e.target.Groups(ctx, targetGroupIDs(js))
-	provedAt := e.opts.Now().Add(e.opts.IdleCheckDuration)
+	quietAt := cmp.Or(plannedAt, e.opts.Now()).Add(e.opts.IdleCheckDuration)
 	if err := e.probeSource(ctx, js); err != nil {
 		return err
 	}
 	topics := e.target.Topics(ctx, plannedTargetTopics(js))
-	if e.opts.IdleCheckDuration > 0 && slices.ContainsFunc(js, func(j *groupJob) bool { return !e.isFinished(j) }) {
-		e.opts.Progress(fmt.Sprintf("watching %s on %s for %s to check that the offsets do not change",
-			finding.CountWithNoun(len(js), "group"), e.plan.To.Alias, e.opts.IdleCheckDuration))
-		if err := e.opts.Sleep(ctx, max(0, provedAt.Sub(e.opts.Now()))); err != nil {
-			return err
-		}
+	if err := e.watchUntil(ctx, js, quietAt); err != nil {
+		return err
 	}
 	now := e.target.Groups(ctx, targetGroupIDs(js))
 	if err := ctx.Err(); err != nil {
@@ -97,6 +94,17 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob) error {
 	}
 	e.dropWrongEpochs(ctx, js)
 	return nil
+}
+
+// watchUntil waits until quietAt, unless the groups are known to be quiet already.
+func (e *engine) watchUntil(ctx context.Context, js []*groupJob, quietAt time.Time) error {
+	hasWork := slices.ContainsFunc(js, func(j *groupJob) bool { return !e.isFinished(j) })
+	if !hasWork || !e.opts.Now().Before(quietAt) || e.opts.AreQuiet != nil && e.opts.AreQuiet(ctx, targetGroupIDs(js)) {
+		return nil
+	}
+	e.opts.Progress(fmt.Sprintf("watching %s on %s for %s to check that the offsets do not change",
+		finding.CountWithNoun(len(js), "group"), e.plan.To.Alias, e.opts.IdleCheckDuration))
+	return e.opts.Sleep(ctx, max(0, quietAt.Sub(e.opts.Now())))
 }
 
 // isVerified reports whether the journal shows the offset as written and read back, regardless of later changes.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -99,7 +100,7 @@ func (e *engine) run(ctx context.Context, command string) (*Outcome, error) {
 	if e.resumed == nil {
 		markForDeletion(e.jobs, e.header.DeleteGroups)
 	}
-	if err = e.precheck(reading, e.jobs); err == nil {
+	if err = e.precheck(reading, e.jobs, e.opts.PlanReadAt); err == nil {
 		err = e.replanChangedGroups(reading)
 	}
 	if err = cmp.Or(context.Cause(reading), err); err != nil {
@@ -180,7 +181,8 @@ func (e *engine) replanChangedGroups(ctx context.Context) error {
 			again = append(again, j)
 		}
 	}
-	return e.precheck(ctx, again)
+	e.opts.AreQuiet = nil // their source offsets have just changed
+	return e.precheck(ctx, again, time.Time{})
 }
 
 func (e *engine) enforceAllOrNothing() {

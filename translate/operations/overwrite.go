@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -102,14 +101,7 @@ func (e *Executor) readSyncFlow(ctx context.Context, p *plan.Plan) *flow.Flow {
 	if !hasHeartbeats || wait > longestWait {
 		return f
 	}
-	if e.Progress != nil {
-		e.Progress(fmt.Sprintf("waiting %s to see whether MirrorMaker 2 is running", wait))
-	}
-	sleep := e.Sleep
-	if sleep == nil {
-		sleep = session.Sleep
-	}
-	if sleep(ctx, wait) != nil {
+	if e.wait(ctx, wait, fmt.Sprintf("waiting %s to see whether MirrorMaker 2 is running", wait)) != nil {
 		return nil
 	}
 	second, err := s.TakeSnapshotWithPrevious(ctx, first)

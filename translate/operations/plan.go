@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -278,6 +279,9 @@ func (p *Planner) NeedsRelease() bool {
 	needsRelease := func(f *flow.Flow) bool { return f.Name() == p.Flow.String() && f.NeedsReleaseForCheckpoints() }
 	return slices.ContainsFunc(flow.NewModel(p.snap).Flows, needsRelease)
 }
+
+// ReadAt returns when the last Plan had read the groups' offsets.
+func (p *Planner) ReadAt() time.Time { return time.UnixMilli(p.snap.TakenAt) }
 
 // LacksMirrorMaker reports whether Flow is only a pair of clusters, between which no MirrorMaker 2 was found.
 func (p *Planner) LacksMirrorMaker() bool { return p.noMirrorMaker }

@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -21,7 +19,7 @@ import (
 // Executor applies, resumes, rolls back and verifies plans on the clusters of a session. Only Session is required. Apply, Resume and
 // Rollback return a nil Result if they did not start, for example because the user did not confirm.
 type Executor struct {
-	apply.Options // ExplainMM2Commit and ReadContext are set by the Executor
+	apply.Options // AreQuiet, ExplainMM2Commit and ReadContext are set by the Executor
 	Session       *session.Session
 	JournalPath   string // path of a new journal; empty for a generated name
 	JournalDir    string // where a journal goes without JournalPath; "" for the working directory
@@ -77,7 +75,10 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 	defer j.Close()
 	opts, cancel := e.writeOptions(ctx)
 	defer cancel()
-	opts.ExplainMM2Commit = e.mm2CommitExplainer(ctx, p)
+	if isSourceUp := src != nil; isSourceUp && opts.IdleCheckDuration == 0 {
+		opts.AreQuiet = func(ctx context.Context, groups []string) bool { return e.areGroupsQuiet(ctx, p, groups) }
+	}
+	t = e.recognizeMM2Commits(ctx, p, t, &opts)
 	out, err := apply.Run(ctx, p, t, src, j, opts)
 	if out != nil {
 		e.judgeOverwrite(ctx, p, out)
@@ -114,7 +115,7 @@ func (e *Executor) Resume(ctx context.Context, j *apply.FileJournal, l *apply.Jo
 	}
 	opts, cancel := e.writeOptions(ctx)
 	defer cancel()
-	opts.ExplainMM2Commit = e.mm2CommitExplainer(ctx, p)
+	t = e.recognizeMM2Commits(ctx, p, t, &opts)
 	out, err := apply.Resume(ctx, l, t, src, j, opts)
 	if isRollback := l.Header.Command == "rollback"; !isRollback {
 		e.judgeOverwrite(ctx, p, out)
@@ -156,20 +157,15 @@ func (e *Executor) Verify(ctx context.Context, p *plan.Plan, after time.Duration
 		return nil, err
 	}
 	if after > 0 {
-		if opts.Progress != nil {
-			opts.Progress(fmt.Sprintf("waiting %s to see whether MirrorMaker 2 overwrites the offsets", after))
-		}
-		if opts.Sleep == nil {
-			opts.Sleep = session.Sleep
-		}
-		if err := opts.Sleep(ctx, s.CapToDeadline(after)); err != nil {
+		why := fmt.Sprintf("waiting %s to see whether MirrorMaker 2 overwrites the offsets", after)
+		if err := e.wait(ctx, s.CapToDeadline(after), why); err != nil {
 			return nil, err
 		}
 	}
-	opts.ExplainMM2Commit = e.mm2CommitExplainer(ctx, p)
+	t := e.recognizeMM2Commits(ctx, p, apply.NewTarget(c), &opts)
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
-	v, err := apply.Verify(reading, p, apply.NewTarget(c), opts)
+	v, err := apply.Verify(reading, p, t, opts)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -177,6 +173,17 @@ func (e *Executor) Verify(ctx context.Context, p *plan.Plan, after time.Duration
 		return nil, problem.Wrap(problem.Incomplete, err)
 	}
 	return v, nil
+}
+
+// wait shows why, unless that is empty, and sleeps.
+func (e *Executor) wait(ctx context.Context, d time.Duration, why string) error {
+	if e.Progress != nil && why != "" {
+		e.Progress(why)
+	}
+	if e.Sleep == nil {
+		return session.Sleep(ctx, d)
+	}
+	return e.Sleep(ctx, d)
 }
 
 func (e *Executor) now() time.Time {
@@ -284,32 +291,4 @@ func countGroupsToCommit(p *plan.Plan) int {
 		}
 	}
 	return n
-}
-
-// mm2CommitExplainer returns a function that recognizes commits made by MirrorMaker 2, by comparing them with its checkpoints.
-func (e *Executor) mm2CommitExplainer(ctx context.Context, p *plan.Plan) func(string, plan.Row, plan.CommittedOffset) string {
-	if !e.Session.IsLive() || len(e.Session.Request.Flows) == 0 || p.Direction == "reverse" {
-		return nil
-	}
-	readCheckpoints := sync.OnceValue(func() []snapshot.Checkpoint {
-		snap, err := e.Session.TakeSnapshot(ctx)
-		if err != nil {
-			return nil
-		}
-		for i := range snap.Flows {
-			if f := &snap.Flows[i]; f.Name() == p.Flow {
-				return f.CheckpointSummary.OrZero().Newest
-			}
-		}
-		return nil
-	})
-	return func(group string, row plan.Row, now plan.CommittedOffset) string {
-		checkpoints := readCheckpoints()
-		wanted := snapshot.Checkpoint{Group: group, Topic: row.TargetTopic, Partition: row.Partition}
-		i, isFound := slices.BinarySearchFunc(checkpoints, wanted, snapshot.Checkpoint.Compare)
-		if isFound && checkpoints[i].Downstream == now.Offset {
-			return fmt.Sprintf("MirrorMaker 2 has since committed its checkpoint offset %d", now.Offset)
-		}
-		return ""
-	}
 }

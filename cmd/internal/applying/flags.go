@@ -4,10 +4,12 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
 // Flags holds the flags of the commands that write a plan's offsets, or restore the previous ones.
@@ -17,6 +19,8 @@ type Flags struct {
 	Journal   string
 	IdleCheck time.Duration
 	Refresh   bool
+
+	quietPeriodFlag *pflag.Flag
 }
 
 func (a *Flags) AddApplyFlags(c *cobra.Command) {
@@ -24,11 +28,24 @@ func (a *Flags) AddApplyFlags(c *cobra.Command) {
 	f.BoolVar(&a.DryRun, "dry-run", false, "show what would be written; write no offsets and no journal, regardless of other flags")
 	f.BoolVarP(&a.Yes, "yes", "y", false, "do not ask for confirmation")
 	f.StringVar(&a.Journal, "journal", "", "save the previous offsets in this file (default ./mm2doctor-FLOW-TIME.journal, with reverse or rollback in the name for those runs)")
-	f.DurationVar(&a.IdleCheck, "quiet-period", 10*time.Second,
-		"read offsets twice, this far apart, to detect consumers that commit without joining the group")
+	f.DurationVar(&a.IdleCheck, "quiet-period", apply.DefaultQuietPeriod,
+		"watch the offsets this long, to detect consumers that commit without joining the group; "+
+			"without this flag, an apply does not watch groups whose members are known to have stopped earlier")
+	a.quietPeriodFlag = f.Lookup("quiet-period")
 	cmdline.AddFormerFlagName(c, "idle-proof", "quiet-period")
 	cmdline.AddFormerFlagName(c, "idle-check", "quiet-period")
 	f.BoolVar(&a.Refresh, "refresh", false, "replan groups whose source offsets have changed since the plan was created, instead of refusing them")
+}
+
+// idleCheckDuration returns the value for apply.Options, in which 0 is the default, and a negative duration is none.
+func (a *Flags) idleCheckDuration() time.Duration {
+	switch {
+	case a.IdleCheck == 0:
+		return -1
+	case a.IdleCheck == apply.DefaultQuietPeriod && !a.quietPeriodFlag.Changed:
+		return 0
+	}
+	return a.IdleCheck
 }
 
 // CheckApplyFlags validates the flags that AddApplyFlags adds, and checks that confirmation is possible if it is

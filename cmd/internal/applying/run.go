@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
@@ -36,8 +37,8 @@ type Run struct {
 	Replan func(context.Context, []string) ([]plan.Group, error)
 	// sourceLost means that the source is not contacted; the source offsets stored in the plan or journal are used instead.
 	sourceLost    bool
-	IsFreshPlan   bool   // the plan was built in this run (--apply)
-	RewindCommand string // plans again with --allow-rewind; empty unless that is the advice for some refused groups
+	PlanReadAt    time.Time // zero unless the plan was built in this run (--apply)
+	RewindCommand string    // plans again with --allow-rewind; empty unless that is the advice for some refused groups
 	// NextCommands apply the plan again, if MirrorMaker 2 overwrites its offsets. It may be nil.
 	NextCommands *render.NextCommands
 	// discoverFlows finds MirrorMaker 2 on the clusters, for a session that was opened from a plan's addresses. It may be nil.
@@ -47,6 +48,8 @@ type Run struct {
 	isPlanShown  bool
 	shownRemarks []string
 }
+
+func (a *Run) isFreshPlan() bool { return !a.PlanReadAt.IsZero() }
 
 // ShowRemarks prints remarks before the prompt, so that the outcome need not repeat them.
 func (a *Run) ShowRemarks(remarks ...string) {
@@ -70,14 +73,11 @@ func (a *Run) ShowPlan(w io.Writer, p *plan.Plan) error {
 
 // Executor returns the object that applies, resumes, verifies or rolls back a plan, configured from the flags.
 func (a *Run) Executor() *operations.Executor {
-	idle := a.IdleCheck
-	if idle == 0 {
-		idle = -1
-	}
 	o := apply.Options{
 		Tool:              cli.Tool(),
 		DryRun:            a.DryRun,
-		IdleCheckDuration: idle,
+		IdleCheckDuration: a.idleCheckDuration(),
+		PlanReadAt:        a.PlanReadAt,
 		SourceLost:        a.sourceLost,
 		Replan:            a.Replan,
 		Progress:          cli.ProgressReporterForWrites(a.Streams, a.Quiet, a.Session.Progress),
@@ -128,7 +128,7 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 		return ctx.Err()
 	case out == nil && unreached:
 		next := "restore the connection to " + u.Cluster
-		if a.IsFreshPlan {
+		if a.isFreshPlan() {
 			next += ". " + a.FailoverAdvice(p.From.Alias+"->"+p.To.Alias)
 		} else {
 			next += fmt.Sprintf(", or, if that cluster is lost, add --source-lost: the source offsets in the plan are then used, and records consumed there since then will be duplicates on %s", p.To.Alias)
@@ -166,7 +166,7 @@ func (a *Run) textOptions(screen term.Screen, p *plan.Plan, out *apply.Outcome) 
 	}
 	// A file has to make sense without the screen.
 	isOnlyOutput := len(a.Outputs) == 1 && a.Outputs[0].File == ""
-	if screen.TTY || a.IsFreshPlan && isOnlyOutput {
+	if screen.TTY || a.isFreshPlan() && isOnlyOutput {
 		options.IsPlanShown, options.ShownRemarks = a.isPlanShown, a.shownRemarks
 	}
 	return options

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
@@ -29,6 +30,7 @@ type Result struct {
 	Session  *session.Session
 	FlowName string
 	Plan     *plan.Plan
+	ReadAt   time.Time // when the offsets in the plan were read
 	Stats    fetch.Stats
 	Ledgers  *fetch.Ledgers // nil unless a state file is read or saved
 
@@ -80,7 +82,7 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		}
 	}
 	if err == nil {
-		m.SourceOutage = pl.SourceOutage()
+		m.SourceOutage, m.ReadAt = pl.SourceOutage(), pl.ReadAt()
 	} else {
 		m.NeedsRelease, m.LacksMirrorMaker = pl.NeedsRelease(), pl.LacksMirrorMaker()
 	}

@@ -42,7 +42,7 @@ func (o *translateOptions) applyNow(ctx context.Context, m *planning.Result, out
 		Session:       m.Session,
 		ClusterArgs:   o.ConnectionArgs(),
 		Outputs:       rest,
-		IsFreshPlan:   true,
+		PlanReadAt:    m.ReadAt,
 		RewindCommand: o.rewindCommand(m.Plan),
 		NextCommands:  o.nextCommands(m.Plan, true),
 	}
