@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -343,5 +344,22 @@ func TestOneMistakeInSeveralFlowsIsOneFinding(t *testing.T) {
 				t.Errorf("%s: the fix leaves out %s: %+v", name, flow, fix)
 			}
 		}
+	}
+}
+
+func TestLongRingIsFoundQuickly(t *testing.T) {
+	const clusters = 200
+	var links []link
+	for i := range clusters {
+		links = append(links, kept(fmt.Sprint("c", i), fmt.Sprint("c", (i+1)%clusters), "orders"))
+	}
+	start := time.Now()
+	found := Run([]loader.File{{Name: "f", Bytes: []byte(dedicated(links...))}}, Options{})
+	if !slices.ContainsFunc(found, func(f finding.Finding) bool { return f.Slug == slugs.IdentityLoop }) {
+		t.Errorf("got %q, want the ring", summarize(found))
+	}
+	// It takes under a second. Comparing the flows of every route with each other takes far longer than the limit.
+	if took := time.Since(start); took > 20*time.Second {
+		t.Errorf("a ring of %d clusters took %s", clusters, took)
 	}
 }

@@ -17,6 +17,7 @@ func (f *flow) keepsRecords() bool {
 
 // unprefixedRoutes yields, for one stream of records after another, all routes that it takes under its own name. Files do not show
 // which topics exist, so the streams are the names that a filter lists, and for a filter with patterns, whatever it passes.
+// A route may still be impassable.
 func (g *flowGraph) unprefixedRoutes(yield func([]route) bool) {
 	keeping := flowsWhere(g.flows, (*flow).keepsRecords)
 	chained := topology.New(keeping, g.EndsOf)
@@ -40,7 +41,7 @@ func (g *flowGraph) unprefixedRoutes(yield func([]route) bool) {
 						continue
 					}
 					isExplored[origin] = true
-					if !yield(slices.DeleteFunc(chained.Downstream(origin, keepName), isImpassable)) {
+					if !yield(chained.Downstream(origin, keepName)) {
 						return
 					}
 				}

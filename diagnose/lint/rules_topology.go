@@ -27,7 +27,9 @@ func findUnprefixedConflicts(all *fileSet) (found problems) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(rings)) {
-		found = append(found, rings[key])
+		if canCarryOneStream(rings[key].flows) {
+			found = append(found, rings[key])
+		}
 	}
 	for _, last := range slices.SortedFunc(maps.Keys(paths), comparePairs) {
 		found = append(found, paths[last])
@@ -100,8 +102,14 @@ type twoPaths struct{ first, second []*flow }
 
 // twoPathsAmong takes the routes of one stream, the shortest first.
 func twoPathsAmong(routes []route) (found []twoPaths) {
+	arrivals := map[string]int{}
+	for _, r := range routes {
+		arrivals[r.To.Cluster]++
+	}
+	// The first test is cheap, which matters for a long chain: the last one compares each flow of a route with all others.
+	isIrrelevant := func(r route) bool { return arrivals[r.To.Cluster] < 2 || turnsBack(r) || isImpassable(r) }
 	firstTo := map[string][]*flow{}
-	for _, r := range slices.DeleteFunc(slices.Clone(routes), turnsBack) {
+	for _, r := range slices.DeleteFunc(slices.Clone(routes), isIrrelevant) {
 		p := twoPaths{firstTo[r.To.Cluster], flowsOf(r)}
 		if p.first == nil {
 			firstTo[r.To.Cluster] = p.second
