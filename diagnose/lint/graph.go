@@ -36,6 +36,12 @@ func comparePositions(a, b *flow) int {
 	return cmp.Or(cmp.Compare(here.file, there.file), cmp.Compare(here.line, there.line), cmp.Compare(a.Name(), b.Name()))
 }
 
+// compareNames chooses which flow gets a finding about several. That decides the flow's verdict, so it must not depend on what the
+// files are called, or on the order within them.
+func compareNames(a, b *flow) int {
+	return cmp.Or(cmp.Compare(a.Name(), b.Name()), comparePositions(a, b))
+}
+
 // maxParallelFlows limits the flows between two clusters that are compared across deployments. More than that are variants of
 // one deployment rather than its parts, and comparing them takes time that grows with the square of their number.
 const maxParallelFlows = 8

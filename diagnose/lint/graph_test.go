@@ -363,3 +363,29 @@ func TestLongRingIsFoundQuickly(t *testing.T) {
 		t.Errorf("a ring of %d clusters took %s", clusters, took)
 	}
 }
+
+func TestOwnerOfAFindingDoesNotDependOnWhereFlowsAreWritten(t *testing.T) {
+	for slug, links := range map[finding.Slug][]link{
+		slugs.IdentityFanIn: {kept("a", "hub", "x"), kept("b", "hub", "x"), kept("c", "hub", "x")},
+		slugs.IdentityLoop:  {kept("a", "b", "x"), kept("b", "c", "x"), kept("c", "a", "x")},
+	} {
+		owners := map[string]bool{}
+		for seed := range uint64(12) {
+			links := shuffled(rand.New(rand.NewPCG(seed, 0)), links)
+			var separate []loader.File
+			for i, l := range links {
+				separate = append(separate, loader.File{Name: fmt.Sprint(i, ".yaml"), Bytes: []byte(l.asResource())})
+			}
+			for _, files := range [][]loader.File{separate, {{Name: "f", Bytes: []byte(dedicated(links...))}}} {
+				for _, f := range Run(files, Options{}) {
+					if f.Slug == slug {
+						owners[f.Flow] = true
+					}
+				}
+			}
+		}
+		if len(owners) != 1 {
+			t.Errorf("%s: got the owners %v, want one", slug, owners)
+		}
+	}
+}

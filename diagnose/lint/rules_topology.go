@@ -41,13 +41,13 @@ func findUnprefixedConflicts(all *fileSet) (found problems) {
 	for _, cluster := range g.Clusters() {
 		keeping := flowsWhere(g.Into(cluster), func(f *flow) bool { return f.isReplicating() && f.keepsTopicNames() })
 		for _, flows := range conflictingGroups(keeping, isFanIn) {
-			found = append(found, fanIn{flows})
+			found = append(found, fanIn{slices.SortedFunc(slices.Values(flows), compareNames)})
 		}
 	}
 	return found
 }
 
-// fanIn is several sources that replicate into the same topics on one target.
+// fanIn is several sources that replicate into the same topics on one target. They are sorted by name.
 type fanIn struct{ flows []*flow }
 
 func (p fanIn) describe() draft {
@@ -67,14 +67,14 @@ func (p fanIn) describe() draft {
 	}
 }
 
-// identityRing is a ring such as a->b->c->a in which no flow prefixes topic names. It begins with the flow that is written first.
+// identityRing is a ring such as a->b->c->a in which no flow prefixes topic names. It begins with the flow whose name sorts first.
 type identityRing struct{ flows []*flow }
 
 // ringsAmong leaves rings of two flows to findOppositeFlows.
 func ringsAmong(routes []route) (rings []identityRing) {
 	for _, r := range routes {
 		if flows := flowsOf(r); r.IsRing() && len(flows) > 2 {
-			first := slices.Index(flows, slices.MinFunc(flows, comparePositions))
+			first := slices.Index(flows, slices.MinFunc(flows, compareNames))
 			rings = append(rings, identityRing{slices.Concat(flows[first:], flows[:first])})
 		}
 	}
