@@ -389,3 +389,14 @@ func TestOwnerOfAFindingDoesNotDependOnWhereFlowsAreWritten(t *testing.T) {
 		}
 	}
 }
+
+// A value of "clusters" that check cannot use must not hide the flows without a word.
+func TestStrayCharacterInClustersIsAnError(t *testing.T) {
+	_, rest, _ := strings.Cut(dedicated(prefixed("a", "b", "x"), prefixed("b", "c", "x")), "\n")
+	for _, value := range []string{`a, b, c"`, `a, b, 'c'`, `a, "b, c`, `"a,b,c"`, "a,b,c#three", "a,b,c # three", "a,b,c=d", "=a,b,c"} {
+		found := Run([]loader.File{{Name: "f", Bytes: []byte("clusters = " + value + "\n" + rest)}}, Options{})
+		if !slices.ContainsFunc(found, func(f finding.Finding) bool { return f.Severity == finding.Error }) {
+			t.Errorf("clusters = %s: got %q, want an error", value, summarize(found))
+		}
+	}
+}

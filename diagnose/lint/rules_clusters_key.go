@@ -86,9 +86,9 @@ func inferClusters(p *confdoc.Properties) string {
 // misreadNoBreakSpace is a no-break space in UTF-8, read as ISO 8859-1.
 const misreadNoBreakSpace = "Â\u00a0"
 
-// correctedAliases returns the corrected "clusters" value if it uses separators other than commas, else "".
+// correctedAliases returns the corrected "clusters" value if it has quotes, or separators other than commas, else "".
 func correctedAliases(p *confdoc.Properties, value string) string {
-	const wrongSeparators = " \t;[]()"
+	const wrongSeparators = " \t;[]()\"'"
 	isSeveralAliases := func(alias string) bool {
 		hasSeparator := strings.ContainsAny(alias, wrongSeparators) || strings.Contains(alias, misreadNoBreakSpace)
 		return hasSeparator && p.Value(alias+".bootstrap.servers") == ""

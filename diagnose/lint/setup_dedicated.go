@@ -66,11 +66,11 @@ func newDedicatedFlow(s *setup, resolved *conf.Flow) *flow {
 	return f
 }
 
-// hasMalformedClusters reports whether the value of "clusters" yields no usable aliases. The checks of values report
-// the reason.
+// hasMalformedClusters reports whether the value of "clusters" yields no usable aliases. No flow is checked then, so it
+// may only be true where the checks of values report the reason.
 func hasMalformedClusters(p *confdoc.Properties) bool {
 	value := p.Value("clusters")
-	return isUnresolved(value) || strings.ContainsAny(value, `="'#`) || correctedAliases(p, value) != ""
+	return isUnresolved(value) || strings.HasPrefix(value, "=") || correctedAliases(p, value) != ""
 }
 
 // markIntendedFlows finds the flows that are disabled only by mistake, so that their other settings are checked too.

@@ -30,7 +30,7 @@ func (v value) checkSyntax() problems {
 		return v.checkPatterns(nil)
 	case v.isTyped && v.isQuoted():
 		unquoted := strings.TrimSpace(strings.ReplaceAll(v.text, v.text[:1], ""))
-		acceptsAnyText := v.isText() && len(v.constraints()) == 0 && !strings.HasSuffix(v.name, "bootstrap.servers")
+		acceptsAnyText := v.isText() && len(v.constraints()) == 0 && v.name != "clusters" && !strings.HasSuffix(v.name, "bootstrap.servers")
 		return v.invalid(quotedValue, valueFacts{correction: &unquoted, isOnlyPossible: acceptsAnyText})
 	}
 	return nil
