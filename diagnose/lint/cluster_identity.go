@@ -111,7 +111,7 @@ func (f *flow) evidenceOf(end, opposite flowEnd, isOnlyOfItsName bool) (all []cl
 }
 
 // ambiguousServers returns the servers that one file or resource gives to two aliases. It means them as two clusters, by
-// mistake (findSameAddress) or behind a proxy.
+// mistake (findSameAddress, findCopiedAddress) or behind a proxy.
 func ambiguousServers(flows []*flow) map[clusterEvidence]bool {
 	type use struct {
 		setup  *setup

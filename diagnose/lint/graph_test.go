@@ -400,3 +400,24 @@ func TestStrayCharacterInClustersIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestOneAddressUnderTwoAliases(t *testing.T) {
+	const copied, shared = "c=B.example.com", "=pkc-1.eu-west-1.aws.confluent.cloud"
+	for name, c := range map[string]struct {
+		links []link
+		want  int
+	}{
+		"the ends of a flow":   {[]link{prefixed("a", "b", "x"), prefixed("b", copied, "x")}, 1},
+		"two targets":          {[]link{prefixed("a", "b", "x"), prefixed("a", copied, "x")}, 1},
+		"two sources":          {[]link{prefixed("b", "hub", "x"), prefixed(copied, "hub", ".*")}, 1},
+		"for different topics": {[]link{prefixed("a", "b", "x"), prefixed("a", copied, "y")}, 0},
+		"for another policy":   {[]link{prefixed("a", "b", "x"), kept("a", copied, "x")}, 0},
+		"at a shared endpoint": {[]link{prefixed("a", "b"+shared, "x"), prefixed("a", "c"+shared, "x")}, 0},
+	} {
+		found := Run([]loader.File{{Name: "f", Bytes: []byte(dedicated(c.links...))}}, Options{})
+		found = slices.DeleteFunc(found, func(f finding.Finding) bool { return !strings.Contains(f.Cause, "b and c have the same address") })
+		if len(found) != c.want {
+			t.Errorf("%s: got %q, want %d", name, summarize(found), c.want)
+		}
+	}
+}

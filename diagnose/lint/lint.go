@@ -90,6 +90,7 @@ type problems []problem
 var flowRules = []func(*flow) problems{
 	findSameAlias,
 	whenRunning(findSameAddress),
+	whenRunning(findCopiedAddress),
 	findWorkerOnSource,
 	findFlowNotEnabled,
 	findMissingSourceConnector,

@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
-	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // findMissingBootstrapServers reports a cluster without an address.
@@ -115,37 +114,91 @@ func (p connectorWithoutAddress) describe() draft {
 
 // findSameAddress reports a flow whose source and target have the same bootstrap servers, typically a copy-and-paste mistake.
 func findSameAddress(f *flow) problems {
-	source, target := f.setup.cluster(f.Source), f.setup.cluster(f.Target)
-	sourceServers, targetServers := mm2.SplitList(source.Bootstrap.Value), mm2.SplitList(target.Bootstrap.Value)
-	if f.Source == f.Target || len(sourceServers) == 0 || isUnresolved(source.Bootstrap.Value) {
-		return nil
+	if later, isSame := f.setup.laterAtOneAddress(f.Source, f.Target); isSame {
+		return problems{sameAddress{flow: f, later: later}}
 	}
-	if !sorted.EqualInAnyOrder(sourceServers, targetServers) {
-		return nil
+	return nil
+}
+
+// laterAtOneAddress reports whether two aliases have the same bootstrap servers. It returns the cluster that is further down in
+// the file, which is probably the copy.
+func (s *setup) laterAtOneAddress(a, b string) (later conf.Cluster, isSame bool) {
+	first, second := s.cluster(a), s.cluster(b)
+	servers := newAddress(first.Bootstrap.Value, "").text
+	if a == b || servers == "" || isUnresolved(servers) || servers != newAddress(second.Bootstrap.Value, "").text {
+		return later, false
 	}
-	if source.Bootstrap.Line > target.Bootstrap.Line {
-		return problems{sameAddress{flow: f, later: source}}
+	if first.Bootstrap.Line > second.Bootstrap.Line {
+		return first, true
 	}
-	return problems{sameAddress{flow: f, later: target}}
+	return second, true
+}
+
+func (s *setup) addressLocation(c conf.Cluster) location {
+	if s.mode == mm2.ModeStrimzi {
+		_, at := s.findCluster(c.Alias)
+		return at
+	}
+	return settingLocation(c.Bootstrap)
 }
 
 type sameAddress struct {
 	flow  *flow
-	later conf.Cluster // the one further down in the file, which is probably the copy
+	later conf.Cluster
 }
 
 func (p sameAddress) describe() draft {
-	f, at := p.flow, settingLocation(p.later.Bootstrap)
-	if f.setup.mode == mm2.ModeStrimzi {
-		_, at = f.setup.findCluster(p.later.Alias)
-	}
+	f := p.flow
 	return draft{
 		slug:        slugs.MalformedValue,
 		severity:    finding.Warning,
-		at:          at,
+		at:          f.setup.addressLocation(p.later),
 		cause:       fmt.Sprintf("%s and %s have the same address, %s.", f.Source, f.Target, printable(p.later.Bootstrap.Value)),
 		consequence: "MirrorMaker 2 replicates one cluster into itself, so there is no cluster to fail over to.",
 		fixes:       f.setup.textOnlyFix("Use the address of the other cluster, or of %s.", p.later.Alias),
+	}
+}
+
+// findCopiedAddress reports a flow that repeats another one of its file, because two targets or two sources have one address.
+// A second alias for other topics or another policy is deliberate, and so is an endpoint that several clusters share.
+func findCopiedAddress(f *flow) (found problems) {
+	g := f.setup.files.graph()
+	compare := func(other *flow, end, otherEnd flowEnd) {
+		if other.setup != f.setup || !end.address.isGlobal() || end.address.text != otherEnd.address.text {
+			return
+		}
+		later, isSame := f.setup.laterAtOneAddress(otherEnd.alias, end.alias)
+		isRepeated := f.isReplicating() && other.isReplicating() && f.keepsTopicNames() == other.keepsTopicNames()
+		if isSame && later.Alias == end.alias && isRepeated && mayShareTopics(f, other) {
+			found = append(found, copiedAddress{f, other, later, otherEnd.alias})
+		}
+	}
+	for _, other := range g.From(f.from.cluster) {
+		compare(other, f.to, other.to)
+	}
+	for _, other := range g.Into(f.to.cluster) {
+		compare(other, f.from, other.from)
+	}
+	return found
+}
+
+type copiedAddress struct {
+	flow, repeated *flow
+	later          conf.Cluster
+	earlierAlias   string
+}
+
+func (p copiedAddress) describe() draft {
+	s := p.flow.setup
+	return draft{
+		slug:     slugs.MalformedValue,
+		severity: finding.Warning,
+		at:       s.addressLocation(p.later),
+		flow:     p.flow.Name(),
+		cause: fmt.Sprintf("%s and %s have the same address, %s, so %s repeats %s.", p.earlierAlias, p.later.Alias,
+			printable(p.later.Bootstrap.Value), p.flow.Name(), p.repeated.Name()),
+		consequence: "Each record is replicated twice between the same two clusters, and one cluster is left out.",
+		fixes:       s.textOnlyFix("Give %s and %s each its own address, or remove one of the flows.", p.earlierAlias, p.later.Alias),
 	}
 }
 
