@@ -166,6 +166,7 @@ func (p *Planner) fillSelection(sel *planner.Selection) {
 	sel.ConsumedOnTarget = p.opts.ConsumedOnTarget.along(direction)
 	sel.NeedsReplica, sel.Ignored = outcome.NeedsReplica, p.opts.Ignored
 	sel.EarlierState, sel.OtherStates = p.opts.EarlierState.Pick(sel.Flow), p.opts.OtherStates
+	sel.EarlierStates = p.opts.EarlierState
 	sel.TranslatesReturnedTopics = p.session.IsLive() && !p.opts.NoRecords && p.opts.SavedSnapshot == nil
 	sel.TranslatesChainedTopics = sel.TranslatesReturnedTopics
 }

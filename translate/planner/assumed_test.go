@@ -1,6 +1,7 @@
 package planner_test
 
 import (
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -97,6 +98,19 @@ func TestStateOfAnotherFlowIsReported(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestStateOfOtherFlowsNamesThemAll(t *testing.T) {
+	const want = "is for flows a->c, c->b, not a->b"
+	file := statefile.Flows{{Flow: "c->b"}, {Flow: "a->c"}}
+	for name, sel := range map[string]planner.Selection{
+		"while the source lives": {EarlierState: file[0], EarlierStates: file},
+		"after its loss":         {SourceLost: true, State: file[0], OtherStates: file},
+	} {
+		if got := fmt.Sprintf("%+v", *build(t, snapshotWith(), sel, nil)); !strings.Contains(got, want) {
+			t.Errorf("%s: the plan does not say %q: %s", name, want, got)
 		}
 	}
 }

@@ -79,6 +79,8 @@ type Selection struct {
 	Now           string // RFC 3339 reference time for ages; defaults to the snapshot's time
 	// EarlierState is a state file that was given while the source is reachable. Only its topic ids are used.
 	EarlierState *statefile.State
+	// EarlierStates has all flows of the file that EarlierState comes from, to say what the file is for.
+	EarlierStates statefile.Flows
 	// OtherStates has all flows of the file that State comes from. A move looks up there how far a group got on a third cluster.
 	OtherStates statefile.Flows
 }

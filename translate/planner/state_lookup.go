@@ -79,10 +79,18 @@ func (d *Draft) reportUnusedState() {
 	case state == nil:
 	case d.sel.Move != nil && state.IsBetween(d.flow.Dst.ID.OrZero(), d.flow.Src.ID.OrZero()): // a way back keeps the failover's file
 	case !d.isStateOfFlow(state):
-		d.addCaveat(d.stateOfOtherFlowCaveat(state))
+		d.addCaveat(d.stateOfOtherFlowCaveat(fileOf(state, d.sel.EarlierStates)))
 	case IDsDiffer(state.SourceID, d.flow.Src.ID.OrZero()), IDsDiffer(state.TargetID, d.flow.Dst.ID.OrZero()):
 		d.addCaveat(stateOfOtherClustersCaveat(state))
 	}
+}
+
+// fileOf returns the flows of the file that a state comes from. A caller need not give those of a file with one flow.
+func fileOf(state *statefile.State, all statefile.Flows) statefile.Flows {
+	if len(all) == 0 {
+		return statefile.Flows{state}
+	}
+	return all
 }
 
 // capturedTarget returns the target cluster as the saved snapshot recorded it. The result is cached.

@@ -272,9 +272,9 @@ func (d *Draft) stateAgeCaveat(s *statefile.State) plan.Caveat {
 	return c
 }
 
-func (in *inputs) stateOfOtherFlowCaveat(s *statefile.State) plan.Caveat {
+func (in *inputs) stateOfOtherFlowCaveat(file statefile.Flows) plan.Caveat {
 	return caveat(plan.CaveatUnusedState, nil,
-		"the state file is not used: it is for flow %s, not %s; pass this flow's file with %s", s.Flow, in.flow.Name(), option.State)
+		"the state file is not used: it is for %s, not %s; pass this flow's file with %s", file.Describe(), in.flow.Name(), option.State)
 }
 
 func stateOfOtherClustersCaveat(s *statefile.State) plan.Caveat {

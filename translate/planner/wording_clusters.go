@@ -38,9 +38,13 @@ func (o outdatedData) describe(*Draft) message {
 }
 
 func (stateOfOtherFlow) describe(d *Draft) message {
+	file, along := fileOf(d.sel.State, d.sel.OtherStates), d.sel.State.Flow
+	if len(file) > 1 {
+		along = "one of those"
+	}
 	return message{
-		reason: fmt.Sprintf("the state file is for flow %s, not %s", d.sel.State.Flow, d.flow.Name()),
-		fix:    advise("use the state file of this flow, or correct --flow if the groups are to move along %s", d.sel.State.Flow),
+		reason: fmt.Sprintf("the state file is for %s, not %s", file.Describe(), d.flow.Name()),
+		fix:    advise("use the state file of this flow, or correct --flow if the groups are to move along %s", along),
 	}
 }
 

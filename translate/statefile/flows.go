@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
@@ -86,6 +87,18 @@ func (fs Flows) Pick(name string) *State {
 		return s
 	}
 	return fs[0]
+}
+
+// Describe names all the flows, as "flow a->b" or "flows a->b, a->c".
+func (fs Flows) Describe() string {
+	var names []string
+	for _, s := range fs {
+		names = append(names, s.Flow)
+	}
+	if slices.Sort(names); len(names) == 1 {
+		return "flow " + names[0]
+	}
+	return "flows " + strings.Join(names, ", ")
 }
 
 // writeFlows takes encoded states. With several, the empty list of positions lets older releases recognize a state file
