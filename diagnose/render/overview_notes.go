@@ -146,10 +146,11 @@ func (p *printer) describeActivity() string {
 	return text
 }
 
-// lastActivity is about the flow that has been silent longest.
+// lastActivity is about the flow that has been silent longest. Among equals the name decides, and not the order of the inputs.
 func (p *printer) lastActivity() string {
 	var oldest *finding.FlowInfo
-	for _, f := range p.busyFlows() {
+	byName := func(a, b finding.FlowInfo) int { return strings.Compare(a.Name, b.Name) }
+	for _, f := range slices.SortedFunc(slices.Values(p.busyFlows()), byName) {
 		if f.LastActivity != nil && (oldest == nil || f.LastActivity.AgeSeconds > oldest.LastActivity.AgeSeconds) {
 			oldest = &f
 		}

@@ -135,3 +135,14 @@ func TestStagesShareTheirReason(t *testing.T) {
 		t.Errorf("want %q in\n%s", want, got)
 	}
 }
+
+func TestLastActivityDoesNotDependOnTheOrderOfFlows(t *testing.T) {
+	first := finding.FlowInfo{Name: "a->b", LastActivity: &finding.MM2Activity{}}
+	second := finding.FlowInfo{Name: "b->c", LastActivity: &finding.MM2Activity{}}
+	for _, flows := range [][]finding.FlowInfo{{first, second}, {second, first}} {
+		p := &printer{report: &finding.Report{Flows: flows}}
+		if got, want := p.lastActivity(), "MirrorMaker 2 was active 0 s ago in a->b"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
