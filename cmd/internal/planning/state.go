@@ -144,7 +144,7 @@ func (o *Options) readConfiguredState(path, settings string) (statefile.Flows, e
 		return nil, problem.Usagef("%s, the state file in %s: %v; pass another copy with --state, or rename the file to fail over without it: %s",
 			path, settings, err, withoutState)
 	case err == nil && len(o.Flows) == 1 && state.Find(o.namedFlow().String()) == nil:
-		err = fmt.Errorf("it is for %s, not %s", state.Describe(), o.Flows[0])
+		err = fmt.Errorf("it is for %s", state.Describe())
 	case err == nil:
 		o.KnownStateFile = cmp.Or(o.KnownStateFile, path)
 		return state, nil
