@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -342,6 +343,81 @@ func TestOneMistakeInSeveralFlowsIsOneFinding(t *testing.T) {
 			if fix := f.Fixes[0]; f.SubjectCount > 1 && !(strings.Contains(fmt.Sprint(fix.Steps), flow) && strings.Contains(fix.Parts.Alternative, flow)) {
 				t.Errorf("%s: the fix leaves out %s: %+v", name, flow, fix)
 			}
+		}
+	}
+}
+
+func TestLongRingIsFoundQuickly(t *testing.T) {
+	const clusters = 200
+	var links []link
+	for i := range clusters {
+		links = append(links, kept(fmt.Sprint("c", i), fmt.Sprint("c", (i+1)%clusters), "orders"))
+	}
+	start := time.Now()
+	found := Run([]loader.File{{Name: "f", Bytes: []byte(dedicated(links...))}}, Options{})
+	if !slices.ContainsFunc(found, func(f finding.Finding) bool { return f.Slug == slugs.IdentityLoop }) {
+		t.Errorf("got %q, want the ring", summarize(found))
+	}
+	// It takes under a second. Comparing the flows of every route with each other takes far longer than the limit.
+	if took := time.Since(start); took > 20*time.Second {
+		t.Errorf("a ring of %d clusters took %s", clusters, took)
+	}
+}
+
+func TestOwnerOfAFindingDoesNotDependOnWhereFlowsAreWritten(t *testing.T) {
+	for slug, links := range map[finding.Slug][]link{
+		slugs.IdentityFanIn: {kept("a", "hub", "x"), kept("b", "hub", "x"), kept("c", "hub", "x")},
+		slugs.IdentityLoop:  {kept("a", "b", "x"), kept("b", "c", "x"), kept("c", "a", "x")},
+	} {
+		owners := map[string]bool{}
+		for seed := range uint64(12) {
+			links := shuffled(rand.New(rand.NewPCG(seed, 0)), links)
+			var separate []loader.File
+			for i, l := range links {
+				separate = append(separate, loader.File{Name: fmt.Sprint(i, ".yaml"), Bytes: []byte(l.asResource())})
+			}
+			for _, files := range [][]loader.File{separate, {{Name: "f", Bytes: []byte(dedicated(links...))}}} {
+				for _, f := range Run(files, Options{}) {
+					if f.Slug == slug {
+						owners[f.Flow] = true
+					}
+				}
+			}
+		}
+		if len(owners) != 1 {
+			t.Errorf("%s: got the owners %v, want one", slug, owners)
+		}
+	}
+}
+
+// A value of "clusters" that check cannot use must not hide the flows without a word.
+func TestStrayCharacterInClustersIsAnError(t *testing.T) {
+	_, rest, _ := strings.Cut(dedicated(prefixed("a", "b", "x"), prefixed("b", "c", "x")), "\n")
+	for _, value := range []string{`a, b, c"`, `a, b, 'c'`, `a, "b, c`, `"a,b,c"`, "a,b,c#three", "a,b,c # three", "a,b,c=d", "=a,b,c"} {
+		found := Run([]loader.File{{Name: "f", Bytes: []byte("clusters = " + value + "\n" + rest)}}, Options{})
+		if !slices.ContainsFunc(found, func(f finding.Finding) bool { return f.Severity == finding.Error }) {
+			t.Errorf("clusters = %s: got %q, want an error", value, summarize(found))
+		}
+	}
+}
+
+func TestOneAddressUnderTwoAliases(t *testing.T) {
+	const copied, shared = "c=B.example.com", "=pkc-1.eu-west-1.aws.confluent.cloud"
+	for name, c := range map[string]struct {
+		links []link
+		want  int
+	}{
+		"the ends of a flow":   {[]link{prefixed("a", "b", "x"), prefixed("b", copied, "x")}, 1},
+		"two targets":          {[]link{prefixed("a", "b", "x"), prefixed("a", copied, "x")}, 1},
+		"two sources":          {[]link{prefixed("b", "hub", "x"), prefixed(copied, "hub", ".*")}, 1},
+		"for different topics": {[]link{prefixed("a", "b", "x"), prefixed("a", copied, "y")}, 0},
+		"for another policy":   {[]link{prefixed("a", "b", "x"), kept("a", copied, "x")}, 0},
+		"at a shared endpoint": {[]link{prefixed("a", "b"+shared, "x"), prefixed("a", "c"+shared, "x")}, 0},
+	} {
+		found := Run([]loader.File{{Name: "f", Bytes: []byte(dedicated(c.links...))}}, Options{})
+		found = slices.DeleteFunc(found, func(f finding.Finding) bool { return !strings.Contains(f.Cause, "b and c have the same address") })
+		if len(found) != c.want {
+			t.Errorf("%s: got %q, want %d", name, summarize(found), c.want)
 		}
 	}
 }
