@@ -84,7 +84,7 @@ func TestDemoTellsTheStoryInTwoScreens(t *testing.T) {
 		{"diagnose mm2.properties --group billing", `(?s)MM2D-301.*billing has no usable offset on b, so it would skip 304-323 records` +
 			`.*Fix +1. set in mm2.properties:\s+a->b.sync.group.offsets.enabled = true` +
 			`.*checkpoint +3533 +3369.*target commit +none`},
-		{"translate mm2.properties", `(?s)33 offsets to set on b.*billing +6 +0 .*Skipped: 0, proved`},
+		{"translate mm2.properties", `(?s)33 offsets to set on b.*billing +6 +0 .*Skipped: 0 \(33 offsets exact\)`},
 	} {
 		command, output, _ := strings.Cut(screens[i], "\n")
 		fits := strings.Count(output, "\n") <= term.StandardRows && !regexp.MustCompile(`.{81}`).MatchString(output)

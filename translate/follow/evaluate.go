@@ -474,7 +474,7 @@ func unprovedStatus(r *plan.Row, t *translation, wouldWrite bool) GroupStatus {
 
 func describeEvidence(g proof.Grade) string {
 	if g.Assumptions == 0 {
-		return string(g.WithDefaultLevel().Level)
+		return string(plan.SafetyOf(g.Level, false))
 	}
 	return fmt.Sprintf("%s to skip nothing, which holds if %s", g.Level, plan.SummarizeAssumptions(g.Assumptions))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 const (
@@ -260,7 +261,7 @@ func (l *EventLog) logSummary(r *Report) {
 	}
 	for _, level := range []proof.Level{proof.Bounded, proof.Assumed, proof.Unverified} {
 		if n := r.EvidenceLevels[level]; n > 0 {
-			text += fmt.Sprintf("; %s %s (%s)", finding.CountWithNoun(n, "offset"), level, levelMeanings[level])
+			text += fmt.Sprintf("; %s %s (%s)", finding.CountWithNoun(n, "offset"), plan.SafetyOf(level, false), levelMeanings[level])
 		}
 	}
 	if n := r.suspectPartitions; n > 0 {
@@ -303,7 +304,7 @@ func (l *EventLog) layOut(at time.Time, text string) string {
 }
 
 var levelMeanings = map[proof.Level]string{
-	proof.Bounded:    "an earlier offset is used, which is safe but may cause duplicates",
+	proof.Bounded:    "an earlier offset is used, which may cause duplicates",
 	proof.Assumed:    "safe if the logged assumption holds",
 	proof.Unverified: "may skip records",
 }

@@ -73,7 +73,7 @@ func (s skippedText) String() string {
 }
 
 func (e evidence) describeSkipped(p *plan.Plan, skipped countRange) skippedText {
-	text := skippedText{count: skipped.String(), conditions: plan.SkipConditions(e.assumptions), remarks: e.remarks(p)}
+	text := skippedText{count: skipped.String(), conditions: plan.SkipConditions(e.assumptions), remarks: e.describeUnknowable(p)}
 	if e.assumptions&proof.AssumeSyncsCurrent == 0 && p.TrustsUnconfirmedSyncs() {
 		text.conditions = append(text.conditions, proof.AssumeSyncsCurrent.SkipConditions()...)
 	}
@@ -83,28 +83,17 @@ func (e evidence) describeSkipped(p *plan.Plan, skipped countRange) skippedText 
 	if maySkipByOverwrite(p) {
 		text.conditions = append(text.conditions, "MirrorMaker 2 overwrites the offsets")
 	}
-	levels := strings.TrimPrefix(labeledCounts{{e.Proved, "proved"}, {e.Bounded, "bounded"}, {e.Assumed, "assumed"}, {e.Unverified, "unverified"}}.String(), ", ")
-	isProved := e.Bounded+e.Assumed+e.Unverified == 0 && !skipped.unbounded
 	conjunction := ", unless"
 	switch {
 	case skipped.unbounded:
-		text.count += " (see the warning)"
+		text.count += ", see the warning"
 	case e.Unverified > 0 && skipped == countRange{}:
 		text.count = "unverified"
 	}
 	if text.count != "0" {
 		conjunction = ". Records are also skipped if"
 	}
-	switch {
-	case isProved && p.From.Lost:
-		text.count += ", proved while both clusters were reachable"
-	case isProved:
-		text.count += ", proved by comparing the records of both clusters"
-	case len(text.conditions) > 0 && text.count == "0":
-		text.count += " (evidence: " + levels + ")"
-	default:
-		text.count += ". Evidence: " + levels
-	}
+	text.count += " (" + p.Safeties().String() + ")"
 	if len(text.conditions) > 0 {
 		text.count += conjunction
 	}
@@ -124,10 +113,15 @@ func mayMissRewind(p *plan.Plan) bool {
 	return false
 }
 
-func (e evidence) remarks(p *plan.Plan) (out string) {
-	if e.unknowable > 0 {
-		out += fmt.Sprintf(". %s assumed only because %q has deleted older records", offsetsAre(e.unknowable), p.From.Alias)
+func (e evidence) describeUnknowable(p *plan.Plan) string {
+	if e.unknowable == 0 {
+		return ""
 	}
+	return fmt.Sprintf(". %s assumed only because %q has deleted older records", offsetsAre(e.unknowable), p.From.Alias)
+}
+
+// describeAssumptions says how much of the logs the assumptions concern, in sentences that each begin with ". ".
+func (e evidence) describeAssumptions(p *plan.Plan) (out string) {
 	if e.assumedOffsets > 0 && !p.From.Lost { // without the source, that is the whole log
 		which := "The"
 		if e.unknowable > 0 {

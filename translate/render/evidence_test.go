@@ -13,17 +13,17 @@ func TestSummaryClaimsNoMoreThanWeakestRow(t *testing.T) {
 		grade     proof.Grade
 		cell, sum string
 	}{
-		{proof.Grade{Level: proof.Proved}, "0", "0, proved by comparing the records of both clusters."},
-		{proof.Grade{Level: proof.Bounded}, "0", "0. Evidence: 2 proved, 1 bounded."},
-		{proof.Grade{}, "unverified", "unverified. Evidence: 2 proved, 1 unverified."},
+		{proof.Grade{Level: proof.Proved}, "0", "0 (3 offsets exact)."},
+		{proof.Grade{Level: proof.Bounded}, "0", "0 (2 offsets exact, 1 safe)."},
+		{proof.Grade{}, "unverified", "unverified (2 offsets exact, 1 unverified)."},
 		{proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeInOrder, SampleSpacing: 4096}, "0 assumed",
-			"0 (evidence: 2 proved, 1 assumed), unless the replicator reordered records, or is replicating a range again. " +
+			"0 (2 offsets exact, 1 assumed), unless the replicator reordered records, or is replicating a range again. " +
 				"Record order was sampled, which detects a misplaced range of 4,096 offsets or more; raise --read-budget to check all of it."},
 	} {
 		p := base(t)
 		p.Groups[1].Rows[0].Grade = c.grade
 		group := groupImpact(&p.Groups[1])
-		totals := newPrinter(p, Options{})
+		totals := newPrinter(p, Options{Verbose: true})
 		totals.writeTotals(nil)
 		_, sum, _ := strings.Cut(strings.Join(strings.Fields(totals.String()), " "), "Skipped: ")
 		sum, _, _ = strings.Cut(sum, " Duplicates: ")

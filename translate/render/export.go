@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/longjson"
-	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/offsetsfile"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -54,7 +53,7 @@ func WritePlanCSV(w io.Writer, p *plan.Plan) error {
 	return err
 }
 
-// WritePlanWarnings writes what the CSV and rpk formats cannot carry: findings, caveats and the number of inexact or unproven offsets.
+// WritePlanWarnings writes what the CSV and rpk formats cannot carry: findings, caveats and the number of offsets that are not exact.
 func WritePlanWarnings(w io.Writer, p *plan.Plan, o Options) {
 	for _, f := range p.Findings[:min(len(p.Findings), maxListed)] {
 		fmt.Fprintf(w, "%s: %s\n", f.CodeText, o.Screen.Sanitize(f.Cause))
@@ -62,14 +61,11 @@ func WritePlanWarnings(w io.Writer, p *plan.Plan, o Options) {
 	for _, c := range p.Caveats {
 		fmt.Fprintf(w, "%s: %s\n", caveatLabels[c.Kind], o.Screen.Sanitize(c.Message))
 	}
-	var inexact, gone int
-	for _, r := range p.Rows() {
-		if r.HasAcceptedOffset() && r.Verdict != exactness.Exact && r.Basis != plan.ByFile {
-			inexact, gone = inexact+1, gone+int(r.DeletedOnTarget)
-		}
-	}
-	if counts := (labeledCounts{{p.Summary.Refused, "refused"}, {inexact, "not exact"}, {p.Summary.EvidenceLevels.Assumed, "assumed"},
-		{p.Summary.EvidenceLevels.Unverified, "unverified"}, {gone, "unconsumed records deleted"}}).String(); counts != "" {
+	safeties := p.Safeties()
+	counts := labeledCounts{{p.Summary.Refused, "refused"}, {safeties[plan.SafetySafe], "safe but not exact"},
+		{safeties[plan.SafetyAssumed], "assumed"}, {safeties[plan.SafetyUnverified], "unverified"},
+		{int(p.Summary.DeletedOnTarget), "unconsumed records deleted"}}.String()
+	if counts != "" {
 		fmt.Fprintf(w, "%s listed%s; -o text shows why\n", finding.CountWithNoun(p.Summary.ToCommit+p.Summary.AlreadyCorrect, "offset"), counts)
 	}
 }

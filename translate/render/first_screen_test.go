@@ -32,7 +32,7 @@ func TestTotalOfDuplicatesIsShownOnlyIfTheTableLacksSome(t *testing.T) {
 		kept := &p.Groups[0].Rows[0] // its group has no row in the table
 		kept.Duplicates, kept.MaxDuplicates = duplicates, duplicates
 		text := strings.Join(textOf(t, p, false), "\n")
-		if strings.Contains(text, "Duplicates: ") != (duplicates > 0) || !strings.Contains(text, "Skipped: 0, proved by comparing the records") {
+		if strings.Contains(text, "Duplicates: ") != (duplicates > 0) || !strings.Contains(text, " offsets exact)") {
 			t.Errorf("with %d duplicates:\n%s", duplicates, text)
 		}
 	}

@@ -106,7 +106,8 @@ func TestStoredVerdictsAreShownInPlainWords(t *testing.T) {
 		if err := WritePlanText(&text, p, o); err != nil || !strings.Contains(text.String(), " offset syncs, "+want+" ") {
 			t.Errorf("%s: %s%v", verdict, &text, err)
 		}
-		if err := WriteGrouplessOffsetsText(&external, p, o); err != nil || !strings.Contains(external.String(), " "+want+"\n") {
+		safety := map[bool]string{true: "exact", false: "safe"}[verdict == exactness.Exact]
+		if err := WriteGrouplessOffsetsText(&external, p, o); err != nil || !strings.Contains(external.String(), " 500           0  "+safety+"\n") {
 			t.Errorf("%s: %s%v", verdict, &external, err)
 		}
 		if err := WritePlanJSON(&stored, p); err != nil || !strings.Contains(stored.String(), `"verdict": "`+string(verdict)+`"`) {

@@ -365,6 +365,9 @@ func showsAllDuplicates(p *plan.Plan, rows []groupRow, all *impact) bool {
 }
 
 func (t *printer) writeSkipped(skipped skippedText) {
+	if t.opts.Verbose {
+		skipped.remarks += evidenceOf(t.plan).describeAssumptions(t.plan)
+	}
 	skipped.remarks += absentRecords(t.plan)
 	if len(skipped.conditions) <= 1 {
 		t.note("Skipped: " + skipped.String())

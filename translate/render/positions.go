@@ -26,6 +26,8 @@ type grouplessTranslation struct {
 	Because      string            `json:"because"`
 	Refusal      finding.Code      `json:"refusal,omitempty"`
 	*positionImpact
+
+	safety plan.Safety
 }
 
 type positionImpact struct {
@@ -47,6 +49,7 @@ func positionsOf(p *plan.Plan) []grouplessTranslation {
 			Verdict:     "not found",
 			Because:     r.Reason,
 			Refusal:     r.RefusalCode,
+			safety:      r.Safety(),
 		}
 		if r.SourceCommit != nil {
 			x.Offset = &r.SourceCommit.Offset
@@ -98,13 +101,13 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 	var reasons groupsByKey[string]
 	for rows := range slices.Chunk(all, term.MaxTableRows) {
 		tab := term.Table{Columns: []term.Column{{Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true}, {Title: "offset", IsNumeric: true},
-			{Title: "target topic", Shrinkable: true}, {Title: "target offset", IsNumeric: true}, {Title: "duplicates", IsNumeric: true}, {Title: "verdict"}}}
+			{Title: "target topic", Shrinkable: true}, {Title: "target offset", IsNumeric: true}, {Title: "duplicates", IsNumeric: true}, {Title: "safety"}}}
 		for _, x := range rows {
 			again := "-"
 			if x.positionImpact != nil {
 				again = FormatRange(x.ReRead, x.ReReadUpTo+x.NotMirrored)
 			}
-			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOrDash(x.Offset), t.clean(cmp.Or(x.TargetTopic, "-")), numberOrDash(x.TargetOffset), again, labelOf(x.Verdict))
+			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOrDash(x.Offset), t.clean(cmp.Or(x.TargetTopic, "-")), numberOrDash(x.TargetOffset), again, string(x.safety))
 			if x.Verdict != exactness.Exact && x.Refusal == 0 || o.Verbose {
 				reasons.add(x.Because, fmt.Sprintf("%s-%d", x.Topic, x.Partition))
 			}

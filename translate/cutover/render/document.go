@@ -164,7 +164,7 @@ func stepTable(title string, m *history.Move) layout.Section {
 
 func groupTable(title string, m *history.Move) layout.Section {
 	s := layout.Section{Title: title + ": groups",
-		Columns: []string{"group", "resumed", "downtime", "offsets", "duplicates", "skipped", "evidence"}}
+		Columns: []string{"group", "resumed", "downtime", "offsets", "duplicates", "skipped", "safety"}}
 	for _, g := range m.Groups {
 		row := []string{g.ID, "not observed", "unknown", "not set", "", "", ""}
 		if !g.Resumed.IsZero() {
@@ -175,7 +175,7 @@ func groupTable(title string, m *history.Move) layout.Section {
 		}
 		if sum := g.Offsets; sum != nil {
 			skipped := skippedCell(sum) + missingSuffix(sum)
-			copy(row[3:], []string{finding.FormatCount(sum.Partitions), duplicatesCell(sum), skipped, describeEvidence(sum)})
+			copy(row[3:], []string{finding.FormatCount(sum.Partitions), duplicatesCell(sum), skipped, describeSafety(sum)})
 		}
 		s.Rows = append(s.Rows, row)
 	}

@@ -2,7 +2,6 @@ package render
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -28,27 +27,8 @@ func storedKeptLabel(sum *history.Offsets) string {
 	return planrender.KeptLabel(plan.KeptOffsets{})
 }
 
-// describeEvidence says how sure it is that offsets skip nothing.
-func describeEvidence(sum *history.Offsets) string {
-	var parts []string
-	for _, level := range []struct {
-		n    int
-		name string
-	}{
-		{sum.Evidence.Proved, "proved"},
-		{sum.Evidence.Bounded, "bounded"},
-		{sum.Evidence.Assumed, "assumed"},
-		{sum.Evidence.Unverified, "unverified"},
-	} {
-		switch {
-		case level.n == 0:
-		case len(parts) == 0:
-			parts = append(parts, count(level.n, "offset")+" "+level.name)
-		default:
-			parts = append(parts, fmt.Sprintf("%s %s", finding.FormatCount(level.n), level.name))
-		}
-	}
-	return strings.Join(parts, ", ")
+func describeSafety(sum *history.Offsets) string {
+	return sum.Evidence.Safeties(sum.MaxDuplicates > 0).String()
 }
 
 // skippedCell formats the number of skipped records. A word takes its place only if none was counted, and 0 would promise
@@ -76,7 +56,7 @@ func describeSkippedCount(sum *history.Offsets) string {
 	if sum.Unchanged > 0 {
 		text += ", " + count(sum.Unchanged, "partition") + " not translated"
 	}
-	text += " (" + describeEvidence(sum) + ")"
+	text += " (" + describeSafety(sum) + ")"
 	const condition = "a group was rewound or deleted since the offsets were saved"
 	switch isCounted := !sum.IsSkippedUnknown && sum.Evidence.Unverified+sum.Unchanged == 0; {
 	case !sum.IsFromLostSource:

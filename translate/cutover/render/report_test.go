@@ -102,14 +102,14 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 
 func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 	for want, sum := range map[string]history.Offsets{
-		"0 (2 offsets proved)":             {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
-		"0-4 (1 offset proved, 1 bounded)": {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
+		"0 (2 offsets exact)":          {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
+		"0-4 (1 offset exact, 1 safe)": {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
 		"0 (1 offset assumed). This assumes that the order was kept": {
 			Partitions:  1,
 			Assumptions: "the order was kept",
 			Evidence:    plan.EvidenceCounts{Assumed: 1},
 		},
-		"0 (2 offsets proved), unless a group was rewound or deleted since the offsets were saved": {
+		"0 (2 offsets exact), unless a group was rewound or deleted since the offsets were saved": {
 			IsFromLostSource: true,
 			Evidence:         plan.EvidenceCounts{Proved: 2},
 		},
@@ -118,7 +118,7 @@ func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 			IsSkippedUnknown: true,
 			Evidence:         plan.EvidenceCounts{Assumed: 2},
 		},
-		"unverified (1 offset proved, 1 unverified)": {
+		"unverified (1 offset exact, 1 unverified)": {
 			Partitions: 2,
 			Evidence:   plan.EvidenceCounts{Proved: 1, Unverified: 1},
 		},
