@@ -248,7 +248,7 @@ func TestOneVerificationLooksAtAllGroups(t *testing.T) {
 
 func TestTableOfGroupsKnowsOfAStop(t *testing.T) {
 	got := string(text(t, diagnoseLivedIn(t, "paused-260s-files"), Options{ShowGroups: true}))
-	if strings.Count(got, "resumes for now") != 3 || strings.Count(got, "resumes correctly") != 1 {
+	if strings.Count(got, "right today, not renewed") != 3 || strings.Count(got, "resumes correctly") != 1 {
 		t.Errorf("got\n%s", got)
 	}
 }

@@ -9,15 +9,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
+// outcomeLabels have the words of the first screen's rows, so that an outcome has one name.
 var outcomeLabels = map[finding.FailoverOutcome]string{
 	finding.OutcomeResumes:        "resumes correctly",
 	finding.OutcomePending:        "pending",
 	finding.OutcomeDuplicates:     "too many duplicates",
-	finding.OutcomeNoOffset:       "no usable offset",
+	finding.OutcomeNoOffset:       effectTexts[answer.NoOffset],
 	finding.OutcomeSkipsRecords:   "skips records",
-	finding.OutcomeRecordsMissing: "records missing",
-	finding.OutcomeWrongTopic:     "wrong topic",
-	finding.OutcomeNoStandby:      "no standby",
+	finding.OutcomeRecordsMissing: effectTexts[answer.LacksRecords],
+	finding.OutcomeWrongTopic:     effectTexts[answer.ReadsAnotherTopic],
+	finding.OutcomeNoStandby:      effectTexts[answer.NoStandby],
 	finding.OutcomeExcluded:       "lacks a topic",
 }
 
@@ -70,7 +71,7 @@ func codeSuffix(row *answer.Row) string {
 
 func outcomeLabel(g *finding.GroupOutcome) string {
 	if g.AwaitsOffset && g.Outcome == finding.OutcomePending {
-		return "pending (no offset)"
+		return effectTexts[answer.NoOffsetYet]
 	}
 	if g.Outcome == finding.OutcomePending && g.Stalled {
 		return "pending (stalled?)"
@@ -79,10 +80,10 @@ func outcomeLabel(g *finding.GroupOutcome) string {
 		return "too many duplicates?"
 	}
 	if g.Moved && (g.Outcome == finding.OutcomeResumes || g.Outcome == finding.OutcomePending) {
-		return "moved"
+		return effectTexts[answer.HasMoved]
 	}
 	if g.Outcome == finding.OutcomeResumes && (g.Code != "" || slices.Contains(finding.Stops, g.Holdup)) {
-		return "resumes for now"
+		return effectTexts[answer.NotRenewed]
 	}
 	return cmp.Or(outcomeLabels[g.Outcome], "unknown")
 }

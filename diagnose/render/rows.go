@@ -102,10 +102,11 @@ func (p *printer) describePlace(row *answer.Row) string {
 var effectTexts = map[answer.Effect]string{
 	answer.NoStandby:         "no standby",
 	answer.ReadsAnotherTopic: "reads another topic",
-	answer.LacksRecords:      "lacks records",
+	answer.LacksRecords:      "misses records",
 	answer.NoOffset:          "no usable offset",
 	answer.NoOffsetYet:       "no offset yet",
 	answer.NotSynced:         "offsets not synced",
+	answer.NotRenewed:        "right today, not renewed",
 	answer.Undecided:         "unknown",
 	answer.HasMoved:          "has moved",
 	answer.MayHaveMoved:      "appears to have moved",
@@ -136,7 +137,6 @@ func (p *printer) describeEffect(row *answer.Row) string {
 		if row.Finding == nil { // the stop is only suspected
 			return "right today, may go stale"
 		}
-		return "right today, not renewed"
 	case answer.LacksTopic:
 		return p.describeLackedTopics(row)
 	case answer.NotSynced:
