@@ -18,7 +18,7 @@ func TestEventReferenceMatchesTheCode(t *testing.T) {
 		isInEveryEvent := func(name string) bool { return name == "time" || name == "event" }
 		return slices.DeleteFunc(submatches(`json:"(\w+)`, strings.Join(bodies, "")), isInEveryEvent)
 	}
-	page := readFiles(t, "../docs/reference/events.md")
+	page := readFiles(t, "../docs/reference/verdicts.md")
 	end := readFiles(t, "internal/output/stream.go")
 	watch := readFiles(t, "../diagnose/watch/*.go") + readFiles(t, "internal/watchcmd/*.go")
 	follow := readFiles(t, "../translate/follow/*.go")
@@ -40,7 +40,7 @@ func TestEventReferenceMatchesTheCode(t *testing.T) {
 		{"cutover run", "wait", submatches(`WaitKind = "(.+?)"`, cutover)},
 		{"cutover run", "incident", submatches(`IncidentKind = "(.+?)"`, readFiles(t, "../translate/history/incident.go"))},
 	} {
-		_, section, _ := strings.Cut(page, "\n## "+tt.section+"\n")
+		_, section, _ := strings.Cut(strings.ReplaceAll(page, "## Events of ", "## "), "\n## "+tt.section+"\n")
 		var got []string
 		for _, row := range screens.TableRows(section, tt.table) {
 			got = append(got, strings.Split(row[0], ", ")...)

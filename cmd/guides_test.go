@@ -31,17 +31,15 @@ type guide struct {
 
 var guides = map[string]guide{
 	"README.md":            {scenario: demo.DefaultScenarioName, exitCodes: []int{1}},
-	"tour.md":              {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0}},
-	"reading-a-report.md":  {scenario: "shop-with-test-consumer", exitCodes: []int{1, 0}},
-	"prepare.md":           {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0, 0, 0}},
-	"planned-migration.md": {scenario: demo.ShopScenarioName, exitCodes: []int{1, 0, 0, 0, 0}},
-	"incident.md": {scenario: demo.DefaultScenarioName, exitCodes: []int{1, 0, 0, 0},
+	"prepare.md":           {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0}},
+	"planned-migration.md": {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0}},
+	"incident.md": {scenario: demo.DefaultScenarioName, exitCodes: []int{1, 0},
 		before: map[string]func(*reader){"--wait": (*reader).applyFix}},
-	"failover.md": {scenario: demo.ShopScenarioName, exitCodes: []int{0},
-		before: map[string]func(*reader){"--source-lost": (*reader).saveState}},
-	"translate.md": {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0, 0, 3, 0},
-		before: map[string]func(*reader){"--journal": (*reader).stopSourceConsumers, "diagnose": (*reader).loseUnpreparedSource}},
-	"ci.md": {exitCodes: []int{0, 1, 1, 0},
+	"failover.md": {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0},
+		before: map[string]func(*reader){"--state": (*reader).saveState, "--apply": (*reader).loseUnpreparedSource}},
+	"translate.md": {scenario: demo.ShopScenarioName, exitCodes: []int{0, 0, 0},
+		before: map[string]func(*reader){"--journal": (*reader).stopSourceConsumers}},
+	"ci.md": {exitCodes: []int{0, 1},
 		before: map[string]func(*reader){"cat mm2.properties": (*reader).writeFaultyConfig}},
 }
 

@@ -34,12 +34,11 @@ var (
 
 // setupCommands are the commands that a page assumes were already run.
 var setupCommands = map[string][]string{
-	"failover.md":            {"mm2doctor translate mm2.properties --state-out state.json"},
-	"translate-reference.md": {"mm2doctor translate mm2.properties --state-out state.json", "mm2doctor capture snapshot.json mm2.properties"},
-	"inputs.md":              {"mm2doctor capture snapshot.json mm2.properties"},
-	"security.md":            {"mkdir secrets"},
+	"failover.md": {"mm2doctor translate mm2.properties --state-out state.json"},
+	"prepare.md":  {"mm2doctor translate mm2.properties --state-out state.json"},
+	"inputs.md":   {"mm2doctor capture snapshot.json mm2.properties"},
+	"security.md": {"mkdir secrets"},
 
-	"active-active.md":     {"mm2doctor translate mm2.properties --state-out state.json"},
 	"cutover-reference.md": {"mm2doctor cutover run first mm2.properties --group billing"},
 }
 
@@ -49,7 +48,7 @@ var nonZeroExits = map[string]int{
 	"already-moved": exit.Refused,    // no group has failed over
 }
 
-// manualPages returns the paths of the README and all pages, except the index and those of the codes.
+// manualPages returns the paths of the README and all pages, except those of the codes.
 func manualPages() []string {
 	pages := []string{"../README.md"}
 	for _, page := range manual.GuidePaths() {
@@ -66,7 +65,7 @@ func TestManualCommandsRun(t *testing.T) {
 		t.Skip("the scripts run the same commands")
 	}
 	calls := 0
-	for _, page := range append(manualPages(), "../docs/README.md") {
+	for _, page := range manualPages() {
 		lines := commandLines(t, page)
 		if calls += len(lines); len(lines) == 0 {
 			continue
@@ -219,7 +218,7 @@ func (d *workspace) run(t *testing.T, line string) (exitCode int, screen string)
 		t.Fatalf("%s: write kafka-a:9092 or kafka-b:9092 instead of %s", line, host)
 	}
 	if needsConfirmation.MatchString(line) {
-		line += " --yes --idle-check 1ms"
+		line += " --yes --quiet-period 1ms"
 	}
 	// The demo's groups all share topics, and nothing replicates its last records.
 	if strings.Contains(line, "cutover check ") {

@@ -4,7 +4,6 @@ package docs
 import "embed"
 
 // Pages holds the guides, the reference, the internals, and under codes/ one page for each finding code.
-// It omits README.md, the index, which would match every search.
 //
-//go:embed codes/MM2D-*.md [a-z]*.md guides/*.md reference/*.md internals/*.md
+//go:embed codes/MM2D-*.md *.md guides/*.md reference/*.md internals/*.md
 var Pages embed.FS

@@ -60,12 +60,12 @@ func leaks(t *testing.T, name string, source any) (found string) {
 	return found
 }
 
-// TestLibraryDocExample builds the program in docs/internals/library.md outside the module directory, where internal packages cannot be imported.
+// TestLibraryDocExample builds the program in docs/guides/migration.md outside the module directory, where internal packages cannot be imported.
 func TestLibraryDocExample(t *testing.T) {
 	if !pace.IsLongRun() {
 		t.Skip("it links a program; set MM2DOCTOR_TEST_LONG=1")
 	}
-	page, err := os.ReadFile("../docs/internals/library.md")
+	page, err := os.ReadFile("../docs/guides/migration.md")
 	if err != nil {
 		t.Fatal(err)
 	}

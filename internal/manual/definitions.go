@@ -50,7 +50,7 @@ func Terms() []string {
 
 var allDefinitions = sync.OnceValue(func() (all []Definition) {
 	for _, guide := range guideNames() {
-		page, _ := readGuide(guide)
+		page, _ := Guide(guide)
 		all = append(all, definitionsIn(guide, page)...)
 	}
 	return all

@@ -6,7 +6,7 @@ import (
 )
 
 var glossaryAliases = map[string]string{
-	"link":                     "stage",
+	"link":                     "chain",
 	"copy":                     "target topic",
 	"remote topic":             "target topic",
 	"replicated topic":         "target topic",
@@ -36,7 +36,10 @@ var glossaryAliases = map[string]string{
 	"inferred":                 "moved",
 	"unreplicated":             "replication lag",
 	"held":                     "hold",
-	"rehearse":                 "rehearsal",
+	"rehearse":                 "dry run",
+	"rehearsal":                "dry run",
+	"stage":                    "chain",
+	"proof":                    "evidence level",
 	"exported":                 "export",
 	"replayed":                 "replay",
 	"rounded":                  "rounding",
@@ -53,7 +56,7 @@ var glossaryAliases = map[string]string{
 	"target commit":            "committed offset",
 	"sync is off":              "group offset sync",
 	"sync is disabled":         "group offset sync",
-	"accuracy":                 "stage",
+	"accuracy":                 "chain",
 	"appears to have moved":    "moved",
 	"has moved":                "moved",
 	"mostly rounding":          "rounding",
@@ -69,7 +72,7 @@ var glossaryAliases = map[string]string{
 // aliases, and ignores case, punctuation and a plural "s".
 func GlossaryEntry(term string) string {
 	// A glossary entry must not hide the page of the same name, such as the steps of a failover.
-	if _, isPage := readGuide(guideName(term)); isPage || term == "obstacles" {
+	if _, isPage := Guide(term); isPage {
 		return ""
 	}
 	page, _ := Guide("glossary")

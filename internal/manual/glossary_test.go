@@ -8,20 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/manual"
 )
 
-func TestGlossaryKeepsItsFormerName(t *testing.T) {
-	for _, name := range []string{"glossary", "words"} {
-		if page, _ := manual.Guide(name); !strings.HasPrefix(page, "# Glossary\n") {
-			t.Errorf("explain %s gives %.40q", name, page)
-		}
-	}
-}
-
 func TestGlossaryEntry(t *testing.T) {
 	page, _ := manual.Guide("glossary")
 	for heading, aliases := range map[string][]string{
 		"flow":                {"source", "target"},
 		"read budget":         {"read rate"},
-		"stage":               {"link", "links"},
+		"chain":               {"link", "links", "stage"},
 		"target topic":        {"copy", "remote topic", "replicated topic", "mirror topics"},
 		"offset sync":         {"Offset-Syncs", "offset_sync"},
 		"checkpoint":          {"Checkpoints"},
@@ -144,7 +136,7 @@ func TestVerdictsAreDefinedOnTheirOwnPage(t *testing.T) {
 
 // explain tries the glossary before the guides, so a glossary match would hide a guide's steps.
 func TestGlossaryHidesNoPage(t *testing.T) {
-	for _, name := range []string{"Failover", "way back", "way-back", "missing-records", "verdicts", "obstacles"} {
+	for _, name := range []string{"Failover", "way back", "way-back", "limits", "verdicts"} {
 		if got := manual.GlossaryEntry(name); got != "" {
 			t.Errorf("explain %s gives the glossary entry %.40q", name, got)
 		}

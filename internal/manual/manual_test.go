@@ -1,7 +1,6 @@
 package manual_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/manual"
@@ -25,14 +24,6 @@ func TestCodePageLookup(t *testing.T) {
 	for _, s := range []string{"", "codes/MM2D-302", "../docs", "no-such"} {
 		if _, ok := manual.Guide(s); ok {
 			t.Errorf("Guide(%q) found something", s)
-		}
-	}
-}
-
-func TestFormerGuideNames(t *testing.T) {
-	for _, name := range []string{"accuracy", "advice", "performance", "reliability", "worlds"} {
-		if page, _ := manual.Guide(name); !strings.HasPrefix(page, "# Measurements\n") {
-			t.Errorf("explain %s gives %.40q", name, page)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func NewIndex(titles map[string]string) *Index {
 			textField:     {page}})
 	}
 	for _, name := range guideNames() {
-		page, _ := readGuide(name)
+		page, _ := Guide(name)
 		x.add(name, guideWeight, [fieldCount][]string{titleField: {Heading(page)}, symptomsField: symptoms[name], textField: {page}})
 	}
 	for _, p := range x.pages {

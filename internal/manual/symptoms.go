@@ -5,9 +5,6 @@ import (
 	"strings"
 )
 
-// TranslateGuideName is the name of the guide to failover and failback.
-const TranslateGuideName = "translate"
-
 //go:embed symptoms.txt
 var symptomsFile string
 

@@ -42,12 +42,12 @@ func hasTroubleInLog(inputs *input.LoadedFiles) bool {
 func (o *Config) snapshotFromPasted(inputs *input.LoadedFiles) (*snapshot.Snapshot, error) {
 	holdsFacts := func(t assemble.LabeledFile) bool { return len(t.Outputs)+len(t.Documents) > 0 || t.Log != nil }
 	if len(inputs.Pasted) > 0 && !inputs.HasConfiguration() && !slices.ContainsFunc(inputs.Pasted, holdsFacts) {
-		return nil, problem.Usagef("%s: no log line, configuration or output of Kafka's tools was found in it; mm2doctor explain pasted lists what "+
+		return nil, problem.Usagef("%s: no log line, configuration or output of Kafka's tools was found in it; mm2doctor explain inputs lists what "+
 			"can be read, and mm2doctor explain WORDS searches by symptom", inputs.Pasted[0].File)
 	}
 	if len(inputs.Pasted) == 0 {
 		return nil, problem.Usagef("--offline needs a snapshot from mm2doctor capture, a log, or output of Kafka's tools, but none was given; " +
-			"mm2doctor explain pasted lists the commands, and mm2doctor check checks a configuration on its own")
+			"mm2doctor explain inputs lists the commands, and mm2doctor check checks a configuration on its own")
 	}
 	now := o.Now().UnixMilli()
 	s := &snapshot.Snapshot{SchemaVersion: snapshot.SchemaVersion, Tool: o.Tool, StartedAt: now, TakenAt: now, Scope: o.selectionFlags(inputs)}

@@ -108,7 +108,7 @@ func (e *RequestError) Fix() string {
 	case e.Broker >= 0 && dialFailed(e.Err):
 		return fmt.Sprintf("make the address that broker %d advertises reachable from here, or map it with --resolve", e.Broker)
 	case errors.Is(e.Err, errQuotaExceeded):
-		return "raise consumer_byte_rate for this user and client ID; see mm2doctor explain cost"
+		return "raise consumer_byte_rate for this user and client ID; see mm2doctor explain limits"
 	case errors.Is(e.Err, errRemoteQueueFull):
 		return "check the broker's log, its remote store and remote.log.reader.max.pending.tasks"
 	case errors.Is(e.Err, errRemoteStorageSlow):

@@ -193,5 +193,5 @@ func (p *Pacer) noteLimit() {
 
 func (p *Pacer) noteThrottle() {
 	p.note(fmt.Sprintf("a quota on cluster %q throttles mm2doctor, which now reads more slowly. "+
-		"If MirrorMaker 2 shares that quota, see mm2doctor explain cost", p.name()))
+		"If MirrorMaker 2 shares that quota, see mm2doctor explain limits", p.name()))
 }

@@ -53,7 +53,7 @@ CONFIG is one of the following, plus any number of MirrorMaker 2 log files (plai
 --source and --target, flows, aliases and topics are discovered from the clusters, and settings from the worker's topics.
 
 Without a connection, pass --offline and any mix of saved or pasted output from Kafka's command-line tools. Use
-source:FILE or target:FILE if the output does not show which cluster it came from. See mm2doctor explain pasted.`,
+source:FILE or target:FILE if the output does not show which cluster it came from. See mm2doctor explain inputs.`,
 		Example: `  mm2doctor diagnose mm2.properties
   mm2doctor diagnose mm2.properties --flow a:b --group billing --tree
   mm2doctor diagnose kmm2/to-b -n kafka -o script=fix.sh

@@ -153,17 +153,13 @@ func showCode(s *term.Streams, page string, others []string, full bool) error {
 // showGuide prints the start of a guide that a search found, because a whole guide does not fit on one screen.
 func showGuide(s *term.Streams, name string, others []string, full bool) error {
 	guide, _ := manual.Guide(name)
-	switch {
-	case full:
+	if full {
 		return printPage(s, guide)
-	case name == manual.TranslateGuideName:
-		fmt.Fprint(s.Out, failoverSummary)
-	default:
-		p := &markdownPrinter{screen: s.OutScreen()}
-		p.text("# "+manual.Heading(guide), 0)
-		p.text(manual.FirstParagraph(guide), 0)
-		fmt.Fprintf(s.Out, "%s\nFull guide:  %s\n", p.String(), guideCommand(name))
 	}
+	p := &markdownPrinter{screen: s.OutScreen()}
+	p.text("# "+manual.Heading(guide), 0)
+	p.text(manual.FirstParagraph(guide), 0)
+	fmt.Fprintf(s.Out, "%s\nFull guide:  %s\n", p.String(), guideCommand(name))
 	printOtherPages(s, others)
 	return nil
 }
@@ -201,22 +197,6 @@ func explainGlossaryTerm(s *term.Streams, word, text string, full bool) error {
 	}
 	return nil
 }
-
-const failoverSummary = `Failover, failback, migration: where does each consumer group resume?
-
-  mm2doctor translate mm2.properties             show the plan; writes nothing
-  mm2doctor translate mm2.properties --apply     confirm, then set the offsets
-  mm2doctor translate mm2.properties --reverse   failback
-
-If the source is lost for good:
-
-  mm2doctor cutover run failover mm2.properties --source-lost --state FILE
-  mm2doctor translate mm2.properties --source-lost --apply  without a state file
-
-Step by step:     mm2doctor explain failover, or mm2doctor explain translate
-All the rules:    mm2doctor explain translate-reference
-
-`
 
 const (
 	screenLines   = 22 // a 24-line terminal minus the prompt and the command

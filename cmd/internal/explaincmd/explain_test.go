@@ -22,8 +22,8 @@ func TestExplainFindsPageForSymptom(t *testing.T) {
 		{"duplicates after the move", "MM2D-402"},
 		{"connection refused", "MM2D-001"},
 		{"offsets sync, then freeze at an old value", "MM2D-206"},
-		{"fail over", manual.TranslateGuideName},
-		{"failback", manual.TranslateGuideName},
+		{"fail over", "failover"},
+		{"fail back", "way-back"},
 		{"what is a zebra", ""},
 	} {
 		if got := append(index.Search(c.words), "")[0]; got != c.page {

@@ -12,7 +12,7 @@ Look something up
   mm2doctor explain --list                  all codes
 
 Read a guide
-  mm2doctor explain tour                    try it without Kafka
+  mm2doctor explain install                 try it without Kafka
   mm2doctor explain incident                offsets or records do not arrive
   mm2doctor explain translate               move consumers once
   mm2doctor explain ci                      check configurations in CI

@@ -1,4 +1,4 @@
-// Package proof checks that a translated offset skips no record. docs/internals/proof.md has the argument and a worked example.
+// Package proof checks that a translated offset skips no record. docs/reference/translate-reference.md has the argument.
 //
 // A consumer that starts at a target offset never reads what lies below it. So the offset is safe if the group has
 // consumed every record below it, or the target has a second copy of the record at or after it. Other packages propose
