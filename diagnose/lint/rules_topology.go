@@ -27,7 +27,9 @@ func findUnprefixedConflicts(all *fileSet) (found problems) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(rings)) {
-		found = append(found, rings[key])
+		if canCarryOneStream(rings[key].flows) {
+			found = append(found, rings[key])
+		}
 	}
 	for _, last := range slices.SortedFunc(maps.Keys(paths), comparePairs) {
 		found = append(found, paths[last])
@@ -39,13 +41,13 @@ func findUnprefixedConflicts(all *fileSet) (found problems) {
 	for _, cluster := range g.Clusters() {
 		keeping := flowsWhere(g.Into(cluster), func(f *flow) bool { return f.isReplicating() && f.keepsTopicNames() })
 		for _, flows := range conflictingGroups(keeping, isFanIn) {
-			found = append(found, fanIn{flows})
+			found = append(found, fanIn{slices.SortedFunc(slices.Values(flows), compareNames)})
 		}
 	}
 	return found
 }
 
-// fanIn is several sources that replicate into the same topics on one target.
+// fanIn is several sources that replicate into the same topics on one target. They are sorted by name.
 type fanIn struct{ flows []*flow }
 
 func (p fanIn) describe() draft {
@@ -65,14 +67,14 @@ func (p fanIn) describe() draft {
 	}
 }
 
-// identityRing is a ring such as a->b->c->a in which no flow prefixes topic names. It begins with the flow that is written first.
+// identityRing is a ring such as a->b->c->a in which no flow prefixes topic names. It begins with the flow whose name sorts first.
 type identityRing struct{ flows []*flow }
 
 // ringsAmong leaves rings of two flows to findOppositeFlows.
 func ringsAmong(routes []route) (rings []identityRing) {
 	for _, r := range routes {
 		if flows := flowsOf(r); r.IsRing() && len(flows) > 2 {
-			first := slices.Index(flows, slices.MinFunc(flows, comparePositions))
+			first := slices.Index(flows, slices.MinFunc(flows, compareNames))
 			rings = append(rings, identityRing{slices.Concat(flows[first:], flows[:first])})
 		}
 	}
@@ -100,8 +102,14 @@ type twoPaths struct{ first, second []*flow }
 
 // twoPathsAmong takes the routes of one stream, the shortest first.
 func twoPathsAmong(routes []route) (found []twoPaths) {
+	arrivals := map[string]int{}
+	for _, r := range routes {
+		arrivals[r.To.Cluster]++
+	}
+	// The first test is cheap, which matters for a long chain: the last one compares each flow of a route with all others.
+	isIrrelevant := func(r route) bool { return arrivals[r.To.Cluster] < 2 || turnsBack(r) || isImpassable(r) }
 	firstTo := map[string][]*flow{}
-	for _, r := range slices.DeleteFunc(slices.Clone(routes), turnsBack) {
+	for _, r := range slices.DeleteFunc(slices.Clone(routes), isIrrelevant) {
 		p := twoPaths{firstTo[r.To.Cluster], flowsOf(r)}
 		if p.first == nil {
 			firstTo[r.To.Cluster] = p.second
