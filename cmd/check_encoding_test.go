@@ -13,7 +13,7 @@ const misspeltConnector = `{"name": "s", "config": {
   "connector.class": "org.apache.kafka.connect.mirror.MirrorSourceConnector",
   "source.cluster.alias": "a", "source.cluster.bootstrap.servers": "a:9092",
   "target.cluster.alias": "b", "target.cluster.bootstrap.servers": "b:9092",
-  "source.consumer.isolation.level": "READ_COMMITTED"
+  "offset.lag.mx": "100"
 }}
 `
 
@@ -23,7 +23,7 @@ func markedUTF16(ascii string) string {
 
 func TestFixKeepsTheEncodingOfAFile(t *testing.T) {
 	const mark = "\uFEFF"
-	fixed := strings.Replace(misspeltConnector, "READ_COMMITTED", "read_committed", 1)
+	fixed := strings.Replace(misspeltConnector, "offset.lag.mx", "offset.lag.max", 1)
 	for stored, want := range map[string]string{
 		misspeltConnector:              fixed,
 		mark + misspeltConnector:       mark + fixed,
@@ -51,6 +51,7 @@ func TestFilesThatNothingRunsAreNamedInADirectory(t *testing.T) {
 		{"c.json", markedUTF16(misspeltConnector), "encoded as UTF-16"},
 		{"c.json", markedUTF16(misspeltConnector)[2:], "not a text file"},
 		{"main.tf", "resource \"aiven_mirrormaker_replication_flow\" \"f\" {\n  enable = true\n", "unclosed configuration block"},
+		{"main.tf", "resource \"aiven_mirrormaker_replication_flow\" \"f\" {\n{% if on %}\n}\n", "before it is rendered"},
 	} {
 		testfiles.ChdirWithFiles(t, map[string]string{c.name: c.stored})
 		if exitCode, out, _ := run("check", ".", "-o", "json"); exitCode != exit.Finding || !strings.Contains(out, c.want) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -54,11 +55,14 @@ func (l *loader) loadTerraform(f File) {
 	}
 }
 
+// otherTemplateLanguage leaves out ${ and %{, which are Terraform's own.
+var otherTemplateLanguage = lazy.MustCompile(`\{\{|\{%|<%`)
+
 // addTerraformFailure records a syntax error, unless the file is a template, which may be valid once it is rendered.
 func (l *loader) addTerraformFailure(f File, err error) {
 	l.hasUnparsableText = true
 	e := newParseError(f, err)
-	if _, marks := maskTemplates(f.Bytes, false); len(marks) > 0 {
+	if otherTemplateLanguage.Match(f.Bytes) {
 		l.add(Unread{Reason: UnparsableTemplate, At: e.At})
 	} else {
 		l.add(e)
