@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -124,5 +125,70 @@ func TestLostClusterKeepsDedicatedModeFromStarting(t *testing.T) {
 	s.ListedClusters[0].HasWorker = false
 	if r, _ := Run(s, Options{}); r.Findings[0].Slug != slugs.MM2NotRunning {
 		t.Errorf("without a worker on the lost cluster: %s", r.Findings[0].Slug)
+	}
+}
+
+// A failover asks for the flow to be stopped before it is recorded.
+func TestStoppedConnectorsOfALostSourceAreNoFault(t *testing.T) {
+	s := recordedDeployment(t, "fan-out-source-lost")
+	stopConnectorsOf(&s.Flows[1])
+	r, _ := Run(s, Options{})
+	stops := 0
+	for _, fd := range r.Findings {
+		if strings.Contains(fd.Cause, "STOPPED") {
+			if stops++; fd.Severity != finding.Info || !strings.Contains(fd.Fixes[0].Text, "once prod is reachable") {
+				t.Errorf("%s is %v: %s", fd.Code, fd.Severity, fd.Fixes[0].Text)
+			}
+		}
+	}
+	if stops == 0 || r.Summary.Errors != 1 {
+		t.Errorf("%d stops and %d errors", stops, r.Summary.Errors)
+	}
+}
+
+func TestExclusionAfterAMoveTakesNoGroupOutOfScope(t *testing.T) {
+	s := recordedDeployment(t, "migration-prefixed")
+	s.Scope.Homes = allGroupsOn("new")
+	r, _ := Run(s, Options{})
+	for _, skipped := range r.SkippedGroups {
+		if skipped.Filter == finding.GroupFilter {
+			t.Errorf("%+v", skipped)
+		}
+	}
+}
+
+func TestFlowForRecordsDoesNotJudgeANamedGroupThatHasLeft(t *testing.T) {
+	s := recordedDeployment(t, "fan-out")
+	s.Scope.Groups, s.Scope.Homes = []string{"billing"}, allGroupsOn("analytics")
+	for i := range s.Clusters {
+		groups := s.Clusters[i].Groups.OrZero()
+		for j := range groups {
+			if groups[j].ID == "billing" {
+				groups[j].Members, groups[j].State = snapshot.KnownFact([]snapshot.Member{}), snapshot.KnownFact[kafka.GroupState]("Empty")
+			}
+		}
+	}
+	const want = "broken: billing [analytics]> no-standby MM2D-322; prod->analytics healthy; prod->dr broken"
+	if got := describeDeployment(s); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func allGroupsOn(alias string) snapshot.DeclaredHomes {
+	return snapshot.DeclaredHomes{{Matches: func(string) bool { return true }, Clusters: []string{alias}}}
+}
+
+func TestAFlowThatExistsIsNotToBeStarted(t *testing.T) {
+	s := recordedDeployment(t, "migration-prefixed")
+	for i := range s.Clusters {
+		groups := s.Clusters[i].Groups.OrZero()
+		for j := range groups { // new->dr replicates only orders
+			isReplicated := func(o snapshot.CommittedOffset) bool { return s.Clusters[i].Alias == "new" && o.Topic == "orders" }
+			groups[j].Offsets = snapshot.KnownFact(slices.DeleteFunc(groups[j].Offsets.OrZero(), isReplicated))
+		}
+	}
+	r, _ := Run(s, Options{})
+	if text := fmt.Sprint(r.Findings); !strings.Contains(text, "see what to change in new->dr") {
+		t.Error(text)
 	}
 }

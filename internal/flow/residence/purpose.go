@@ -104,9 +104,11 @@ func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string
 	}
 }
 
-// isJudgedForStandby reports whether a selected flow to a standby has partitions of the group.
+// isJudgedForStandby reports whether a selected flow to a standby has partitions of the group, or knows that it has left.
 func isJudgedForStandby(model *flow.Model, group string) bool {
-	return slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return LeadsToStandby(f) && len(f.PartitionsOfGroup(group)) > 0 })
+	return slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool {
+		return LeadsToStandby(f) && (len(f.PartitionsOfGroup(group)) > 0 || ElsewhereOf(f, group).HasLeft())
+	})
 }
 
 // HasNoCommits reports whether a complete list of the source's groups shows no committed offset in any topic.

@@ -43,7 +43,7 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 		most += len(gs[i].Offsets.ValueOr(nil))
 	}
 	f.GroupPartitions = slices.Grow(f.GroupPartitions, most)
-	var workers, excluded, filtered, foreign, typed, own, uncommitted []string
+	var workers, excluded, filtered, departed, foreign, typed, own, uncommitted []string
 	isNamed, isSpelledOut := flow.MatcherOfAny(groups), map[string]bool{}
 	for _, pattern := range groups {
 		isSpelledOut[pattern.Text] = true
@@ -78,9 +78,12 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 		}
 		d := f.GroupFilterDecision(g.ID)
 		if !named && d.Known && !d.Passes {
-			if d.Excluded && d.Entry.Default {
+			switch {
+			case d.Excluded && d.Entry.Default:
 				excluded = append(excluded, g.ID)
-			} else {
+			case f.Model.HasThirdCluster() && residence.IsAssignedAway(f, g.ID): // the flows from its new home may well sync it
+				departed = append(departed, g.ID)
+			default:
 				filtered = append(filtered, g.ID)
 			}
 			continue
@@ -104,6 +107,7 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	}
 	add(excluded, finding.SkippedGroups{Reason: "excluded by the default groups.exclude", Filter: finding.DefaultGroupFilter})
 	add(filtered, finding.SkippedGroups{Reason: "excluded by groups or groups.exclude", Filter: finding.GroupFilter})
+	add(departed, groupsOfOtherClusters(f))
 	add(workers, finding.SkippedGroups{Reason: "Connect workers and other non-consumer groups", IsDetail: !isWorkerNamed})
 	add(typed, finding.SkippedGroups{Reason: "share and streams groups, which MirrorMaker 2 does not see"})
 	add(uncommitted, finding.SkippedGroups{Reason: "members but no commit on " + f.Source + ", so no offset to fail over with"})

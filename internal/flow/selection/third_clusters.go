@@ -26,11 +26,15 @@ func DeselectGroupsOfThirdClusters(model *flow.Model) {
 		}
 		f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isElsewhere)
 		f.ForgetGroupPartitions()
-		isJudgedByOtherFlow := len(model.Flows) > 1
-		f.SkippedGroups = AppendSkipped(f.SkippedGroups, f, ids, finding.SkippedGroups{
-			Reason:   "groups that this flow does not protect, because they do not run on " + f.Source,
-			IsDetail: isJudgedByOtherFlow,
-		})
+		f.SkippedGroups = AppendSkipped(f.SkippedGroups, f, ids, groupsOfOtherClusters(f))
+	}
+}
+
+func groupsOfOtherClusters(f *flow.Flow) finding.SkippedGroups {
+	isJudgedByOtherFlow := len(f.Model.Flows) > 1
+	return finding.SkippedGroups{
+		Reason:   "groups that this flow does not protect, because they do not run on " + f.Source,
+		IsDetail: isJudgedByOtherFlow,
 	}
 }
 

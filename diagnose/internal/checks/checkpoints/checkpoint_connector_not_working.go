@@ -224,6 +224,8 @@ func (p downConnector) Finding() *finding.Finding {
 	}
 	if state == snapshot.Paused && f.IsGroupOffsetSyncOn() != tristate.No {
 		fd.Consequence = "It writes no new checkpoints, but still commits its old ones on " + f.Target + "."
+	} else if state != "" && residence.MayHaveLostSource(f) { // it has nothing to translate, and a failover asks for this
+		fd.Severity = finding.Info
 	}
 	return fd
 }
@@ -232,6 +234,9 @@ func (p downConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
 	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" {
+		if residence.MayHaveLostSource(f) {
+			return repair.StartOnceReachableFix(f, "Resume the connector")
+		}
 		return repair.StepsFix("Resume the connector.", wait, repair.ResumeStep(flow.CheckpointConnectorClass))
 	}
 	text := "Correct what made the connector fail (its log has the stack trace), then restart " +

@@ -50,26 +50,43 @@ func (p groupsWithoutStandby) Finding() *finding.Finding {
 			"from %s to a standby", f.Target, flow.JoinTruncated(p.groups, 3), f.Source, homes),
 		Consequence: fmt.Sprintf("%s gets neither the records that are produced on %s, nor the commits that are made there.", f.Target, homes),
 	}
+	if out := p.existingFlow(); out != nil {
+		fd.Cause = fmt.Sprintf("%s was the standby of %s on %s. After the move, %s leaves out the groups, or all the topics that they read",
+			f.Target, flow.JoinTruncated(p.groups, 3), f.Source, out.Name())
+	}
 	fd.AddEvidence("runs on", homes)
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, p.groups[0]))
 	return fd
 }
 
+// existingFlow returns the flow that already leads from the groups' one home to their former standby, or nil.
+func (p groupsWithoutStandby) existingFlow() *flow.Flow {
+	flows := p.flow.Model.FlowsBetween(p.homes[0], p.flow.Target)
+	if len(p.homes) > 1 || len(flows) == 0 || !residence.LeadsToStandby(flows[0]) {
+		return nil
+	}
+	return flows[0]
+}
+
 // Fixes leaves the steps to cutover, which finds the offsets at which the new flow must start.
 func (p groupsWithoutStandby) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
+	how, alternative := "see how to start ", "If such a flow runs elsewhere, add it to the input. "
+	if p.existingFlow() != nil {
+		how, alternative = "see what to change in ", ""
+	}
 	var steps []repair.Step
 	for _, home := range p.homes {
 		id := mm2.FlowID{Source: home, Target: f.Target}
 		steps = append(steps, repair.ManualStep{
-			Text:    "see how to start " + id.String() + "; the command changes nothing",
+			Text:    how + id.String() + "; the command changes nothing",
 			Command: repair.MM2DoctorCommand("cutover check", repair.MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(id.FlagValue())),
 		})
 	}
 	text := fmt.Sprintf("Replicate the groups and their topics from %s to %s, without the records that %[2]s has already.",
 		flow.JoinTruncated(p.homes, 3), f.Target)
 	fix := repair.KafkaFix(text, 0, steps...)
-	fix[0].Parts.Alternative = "If such a flow runs elsewhere, add it to the input. If no standby is wanted, remove " + f.Name() + "."
+	fix[0].Parts.Alternative = alternative + "If no standby is wanted, remove " + f.Name() + "."
 	fix[0].Text += " " + fix[0].Parts.Alternative
 	return fix
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -91,11 +90,7 @@ func (p stoppedWithSource) Finding() *finding.Finding {
 }
 
 func (p stoppedWithSource) Fixes(check.MergedFinding) []repair.Fix {
-	f := p.flow
-	return []repair.Fix{{
-		Mode: mm2.ModeKafka, If: gate.ProductionStillOn(f.Source),
-		Text: "Start MirrorMaker 2 once " + f.Source + " is reachable.", Effects: repair.OnFlow(gate.Start, f),
-	}}
+	return repair.StartOnceReachableFix(p.flow, "Start MirrorMaker 2")
 }
 
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
@@ -143,6 +138,9 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 	}
 	if state := activity.PausedOrStoppedState(f, flow.SourceConnectorClass); state != "" {
 		fd.Title = "The {connector} {is|are} " + strings.ToLower(string(state))
+		if residence.MayHaveLostSource(f) { // it has nothing to replicate, and a failover asks for this
+			fd.Severity, fd.Notice = finding.Info, f.Name()+" is "+strings.ToLower(string(state))+"; after a failover, keep it so"
+		}
 	}
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	return fd
@@ -151,6 +149,9 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
+		if residence.MayHaveLostSource(f) {
+			return repair.StartOnceReachableFix(f, "Resume the connector")
+		}
 		text, resume := "Resume the connector.", repair.ResumeStep(flow.SourceConnectorClass)
 		if f.Moves != nil && len(f.Moves.Returned) > 0 {
 			text += " If it was stopped for the last failover or failback, follow mm2doctor cutover status instead, which has all steps."
