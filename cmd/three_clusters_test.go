@@ -367,3 +367,24 @@ func TestAFailoverAlongANewFeed(t *testing.T) {
 		})
 	}
 }
+
+func TestStatusOffersStandbysAsAlternatives(t *testing.T) {
+	e := newFanOut(t, "")
+	e.clusters["old"].Close()
+	e.expect(3, `1 step left.*--flow old:dr --source-lost\s+or .*"new" instead.*--flow old:new`, e.cutover("status")...)
+}
+
+func TestStatusTakesAFlowThatOnlyTheHistoryHas(t *testing.T) {
+	e := newFanOut(t, "")
+	e.expect(0, "", "translate", "--flow", "old:new", "--state-out", e.state)
+	e.clusters["old"].Close()
+	e.expect(0, "", e.cutover("run", "failover", "--flow", "old:new", "--source-lost", "--state", e.state, "--yes", "--no-wait",
+		"--quiet-period", "1ms")...)
+	if _, out, errs := run(e.cutover("status", e.config, "--flow", "old:dr")...); strings.Contains(out, "--source-lost") {
+		t.Errorf("the group has failed over, but:\n%s%s", out, errs)
+	}
+
+	remaining := fmt.Sprintf("clusters=new,dr\nnew.bootstrap.servers=%s\ndr.bootstrap.servers=%s\n", e.address("new"), e.address("dr"))
+	e.check(os.WriteFile(e.config, []byte(remaining+"new->dr.enabled=true\n"), 0o600))
+	e.expect(3, `1 group: 1 moved.*no longer has cluster "old"`, e.cutover("status", "--flow", "old:new")...)
+}

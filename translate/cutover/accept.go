@@ -30,6 +30,7 @@ const (
 	TestOutput         = "test-output"
 	LostStandby        = "lost-standby"
 	StarvedFlow        = "starved-flow"
+	NotOnSource        = "not-on-source"
 	AcceptLag          = "lag"            // do not wait for unreplicated records
 	AcceptTargetWrites = "target-records" // do not wait for the target logs to stand still
 	AcceptStartAtEnd   = "start-at-end"   // a partition without a commit starts after its present records
@@ -49,7 +50,7 @@ var namedObstacles = []string{
 	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
 	SyncTowardsHome, TestOutput, AcceptAlreadyMoved, AcceptRealMove, AcceptWasDrill,
 	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay, LostStandby, StarvedFlow,
-	MixedTopics,
+	MixedTopics, NotOnSource,
 }
 
 // formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in

@@ -94,6 +94,10 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	if err != nil {
 		return nil, err
 	}
+	upstream := r.upstreamGroupObstacles(ctx, ready.Groups)
+	if len(upstream) > 0 && !r.isAccepted(NotOnSource) {
+		return slices.Concat(feed, upstream), nil // a plan would take synced offsets for the groups' own
+	}
 	if err := r.addLackingTopics(ctx, ready, view); err != nil {
 		return nil, err
 	}
@@ -112,7 +116,7 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	if err != nil || ready.plan == nil {
 		return obstacles, err
 	}
-	obstacles = slices.Concat(r.drillObstacles(ready.Groups, view), feed, obstacles)
+	obstacles = slices.Concat(r.drillObstacles(ready.Groups, view), feed, upstream, obstacles)
 	obstacles, err = r.checkApplications(ctx, ready, view, obstacles)
 	return append(obstacles, r.checkOtherFlows(ready)...), err
 }

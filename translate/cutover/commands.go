@@ -19,6 +19,8 @@ func (r *route) taskCommand(t history.Task) string {
 		return r.DiagnoseCommand("--flow", mm2.FlowID{Source: t.From, Target: t.To}.FlagValue())
 	case history.TaskChangeFeed:
 		return r.CheckCommand(mm2.FlowID{Source: t.From, Target: t.To})
+	case history.TaskFailOver:
+		return r.failoverCommand(t.From, t.To)
 	case history.TaskExportLost:
 		return r.CompareCommand(ExportFlags(t.ExportFile, t.From, t.To)...)
 	}
@@ -33,7 +35,7 @@ func (r *route) moveCommand(m *history.NextMove) string {
 	case m.Wave != "":
 		return r.commandTo(r.waveNamed(m.Wave), m.To, moveFlags(m)...)
 	case m.IsFailover:
-		return r.failoverCommand(m.To)
+		return r.failoverCommand(r.history.OtherCluster(m.To), m.To)
 	case len(m.Topics) > 0:
 		return r.commandTo(r.suggestedWave("producers"), m.To, moveFlags(m)...)
 	}
@@ -89,8 +91,8 @@ func (r *route) waveNamed(name string) *history.Wave {
 
 // failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose
 // offers.
-func (r *route) failoverCommand(to string) string {
-	id := mm2.FlowID{Source: r.history.OtherCluster(to), Target: to}
+func (r *route) failoverCommand(from, to string) string {
+	id := mm2.FlowID{Source: from, Target: to}
 	return r.RunCommand(&history.Wave{Name: history.FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
 }
 
@@ -100,7 +102,7 @@ func (r *route) failoverAfter(err error) string {
 	if unreadableCluster(err) != r.fromInfo.Alias || operations.ToCodedError(err).Code == codes.APIUnsupported {
 		return ""
 	}
-	return r.failoverCommand(r.toInfo.Alias)
+	return r.failoverCommand(r.fromInfo.Alias, r.toInfo.Alias)
 }
 
 // withFailoverAdvice adds the command line of a failover to an error that says that the source could not be read.

@@ -59,7 +59,7 @@ func (r *route) lookForLateCommits(ctx context.Context) history.FlowsBySource {
 func (s *Status) addDispute(r *route, e history.Entry, move snapshot.UnconfirmedMove) {
 	ifDrill := r.endAsDrillCommand(e.Wave)
 	if !r.isConnectedTo(move.From) {
-		ifDrill = r.failoverCommand(move.To) + " --accept " + AcceptWasDrill
+		ifDrill = r.failoverCommand(move.From, move.To) + " --accept " + AcceptWasDrill
 	}
 	// After a planned move, the task about the stragglers is the other answer.
 	isAboutStragglers := func(t Task) bool { return t.Wave == move.Wave && t.Kind.IsAboutStragglers() }

@@ -87,8 +87,9 @@ func (r *runner) selectMovedSet(ctx context.Context, ready *Readiness, view *sou
 	isOnSource := func(id string) bool {
 		return (!r.history.HasMoved(id) || r.history.Location(id) == r.fromInfo.Alias) && !r.pair.runsOnBothByDesign(id)
 	}
-	selected, err := view.selectSet(sel, isOnSource)
-	if err != nil {
+	isFree := func(id string) bool { return isOnSource(id) && r.thirdHostOf(id) == "" }
+	selected, err := view.selectSet(sel, isFree)
+	if err = cmp.Or(err, r.refuseDeparted(selected.Groups)); err != nil {
 		return nil, err
 	}
 	if elsewhere := without(selected.Groups, filter(selected.Groups, isOnSource)); len(elsewhere) > 0 {
@@ -116,7 +117,7 @@ func (r *runner) selectMovedSet(ctx context.Context, ready *Readiness, view *sou
 	}
 	ready.notef("If producers write to other topics on %q, add each with --topic on the way back.", r.toInfo.Alias)
 	ready.Set = view.setOf(moved, topics)
-	r.takesAll = !slices.ContainsFunc(without(slices.Collect(maps.Keys(view.topicsOf)), moved), isOnSource)
+	r.takesAll = !slices.ContainsFunc(without(slices.Collect(maps.Keys(view.topicsOf)), moved), isFree)
 	return onTarget, nil
 }
 

@@ -146,16 +146,9 @@ func (r *route) runsOnlyOtherParts(alias, group string, subscribed []string) boo
 	return hasOtherPart && r.history.Origin(group) != alias && r.history.Location(group) != alias
 }
 
-// thirdHostOf returns the third cluster to which a group has moved from the source, or "". Its offsets on the source are then
-// stale, although the history of this pair may not show it.
-func (r *route) thirdHostOf(group string) string {
-	for _, part := range r.third().parts[group] {
-		if part.Home == r.fromInfo.Alias && part.IsOnHost {
-			return part.Host
-		}
-	}
-	return ""
-}
+// thirdHostOf returns where a group runs that has moved from the source to a third cluster, and perhaps on from there, or "". Its
+// offsets on the source are then stale, although the history of this pair may not show it.
+func (r *route) thirdHostOf(group string) string { return r.third().hosts[group] }
 
 // refuseDeparted returns an error if one of the groups has left the source for a third cluster.
 func (r *route) refuseDeparted(groups []string) error {

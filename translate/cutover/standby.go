@@ -1,12 +1,14 @@
 package cutover
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -47,4 +49,33 @@ func (r *route) refuseFlowForRecords() error {
 	}
 	return refusef("%s is for records only (%s); nothing was written.%s\nIf the groups must go to %q, declare `%[1]s: standby` "+
 		"under purpose in .mm2doctor.yaml", id, why, advice, id.Target)
+}
+
+// standbysOfUnread returns history.PairState.Standbys. With a third cluster, the other one of the pair need not be the standby:
+// after a migration it is the cluster that the groups have left.
+func (r *route) standbysOfUnread(ctx context.Context, seen sightings) map[string][]string {
+	if !r.Session.HasClusterBeside(r.direction()) {
+		return nil
+	}
+	model, standbys := r.Session.ConfiguredModel(), map[string][]string{}
+	for alias, here := range seen {
+		if here.isRead() {
+			continue
+		}
+		other, flows := r.history.OtherCluster(alias), filter(model.FlowsFrom(alias), residence.LeadsToStandby)
+		toThird := filter(flows, func(f *flow.Flow) bool { return f.Target != other })
+		switch {
+		case slices.ContainsFunc(toThird, residence.HasRecordedFailover):
+			standbys[alias] = nil
+		case len(toThird) < len(flows) && seen[other].isRead():
+		case len(flows) == 0 && len(r.flowsBetweenClusters()) > 0: // only the way back is left
+		default:
+			var targets []string
+			for _, f := range toThird {
+				targets = append(targets, f.Target)
+			}
+			standbys[alias] = filter(sorted.Set(targets), func(target string) bool { return !r.Session.IsUnreachable(ctx, target) })
+		}
+	}
+	return standbys
 }

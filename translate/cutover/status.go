@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // Status is the result of `cutover status`. It lists each group once: first those of each wave, in the order in which
@@ -103,6 +104,10 @@ func (r *route) flowOfStatus(ctx context.Context) (mm2.FlowID, error) {
 	}
 	if r.Session == nil {
 		return mm2.FlowID{}, nil
+	}
+	named := mm2.ParseFlowID(planner.NormalizeFlowName(r.Planning.Flow))
+	if _, isInInput := r.Session.FindFlow(named); !isInInput && r.Session.HasClusterBeside(named) && slices.Contains(history.FlowsOf(r.waves), named) {
+		return named, nil
 	}
 	flows := r.Session.Flows()
 	areOpposite := len(flows) == 2 && flows[0].Source == flows[1].Target && flows[0].Target == flows[1].Source

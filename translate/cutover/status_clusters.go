@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -42,6 +43,8 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	for _, g := range groups {
 		r.correctStatus(g, seen)
 	}
+	s.dropDeparted(r)
+	s.dropEarlierHops(r.history.Home)
 
 	for _, alias := range slices.Sorted(maps.Keys(errs)) {
 		s.ReadErrors = append(s.ReadErrors, finding.MaskURLPasswords(errs[alias].Error()))
@@ -123,6 +126,7 @@ func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) hi
 		Clusters:   map[string]history.ClusterState{},
 		Flows:      r.pair.flows,
 		Groups:     s.Groups,
+		Standbys:   r.standbysOfUnread(ctx, seen),
 		IsTwoWay:   r.pair.isTwoWay,
 		HasLoop:    s.HasLoop(),
 		LeftBehind: r.history.LeftBehind(),
@@ -161,6 +165,35 @@ func (s *Status) addGroupsInNoWave(r *route, ids []string) {
 		}
 		s.Groups = append(s.Groups, g)
 	}
+}
+
+// dropDeparted leaves out the pair's own entries for the groups that have gone on by way of a third cluster, since these describe
+// leftover offsets. Members on the source outrank the history.
+func (s *Status) dropDeparted(r *route) {
+	var ids []string
+	s.Groups = slices.DeleteFunc(s.Groups, func(g history.GroupStatus) bool {
+		runsOnSource := g.SourceMembers != nil && *g.SourceMembers > 0
+		hasDeparted := g.Flow == r.history.Home.String() && r.thirdHostOf(g.Group) != "" && !runsOnSource
+		if hasDeparted {
+			ids = append(ids, g.Group)
+		}
+		return hasDeparted
+	})
+	if len(ids) > 0 {
+		s.Notes = append(s.Notes, fmt.Sprintf("These groups have last moved along another flow than %s, and are shown as recorded: %s. "+
+			"To check them, name that flow with --flow.", r.history.Home, flow.JoinTruncated(sorted.Set(ids), 8)))
+	}
+}
+
+// dropEarlierHops leaves out the moves that have brought groups to the source of a pair which lists these groups itself.
+func (s *Status) dropEarlierHops(pair mm2.FlowID) {
+	isListed := map[string]bool{}
+	for _, g := range s.Groups {
+		isListed[g.Group] = isListed[g.Group] || g.Flow == pair.String() && g.Cluster == pair.Source
+	}
+	s.Groups = slices.DeleteFunc(s.Groups, func(g history.GroupStatus) bool {
+		return g.Flow != pair.String() && g.State == history.Moved && g.Cluster == pair.Source && isListed[g.Group]
+	})
 }
 
 // correctStatus counts the group's members, and changes its state if the clusters contradict its history.

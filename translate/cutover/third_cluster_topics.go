@@ -20,6 +20,7 @@ import (
 type thirdClusters struct {
 	lineage planner.Lineage
 	parts   planner.Parts
+	hosts   map[string]string // see thirdHostOf
 	// sameNameFlows lead from third clusters to the source, and keep the topic names.
 	sameNameFlows []*flow.Flow
 	// keptTopics has, by group, the target topics that the plans so far have found other parts to read.
@@ -37,6 +38,7 @@ func (r *route) third() *thirdClusters {
 
 	from, to := r.fromInfo.Alias, r.toInfo.Alias
 	third := &thirdClusters{parts: history.PartsBeside(r.Store, r.waves, r.direction()), keptTopics: map[string][]string{}}
+	third.hosts = history.HostsBeyond(r.Store, r.waves, r.direction(), r.fromInfo.ID)
 	evidence := planner.LineageEvidence{Flows: r.Session.AllFlows(), Moves: history.FlowsOf(r.waves)}
 	for _, f := range r.flowsBetweenClusters() {
 		evidence.Flows, evidence.Policy = append(evidence.Flows, f), f.ReplicationPolicy(mm2.Version{})

@@ -31,9 +31,9 @@ func (s Store) addMoves(snap *snapshot.Snapshot, waves []*Wave, kept memory, ass
 	snap.Flows, snap.UnselectedFlows = slices.Clone(snap.Flows), slices.Clone(snap.UnselectedFlows)
 	journeys := s.journeysOf(waves, assumedDrills)
 	for _, f := range flow.NewModel(snap).AllFlows {
-		f.MovedElsewhere = journeys.movedElsewhere(f)
-		isUsed = isUsed || len(f.MovedElsewhere) > 0
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
+		f.MovedElsewhere = journeys.movedElsewhere(id, f.Src.ID.OrZero())
+		isUsed = isUsed || len(f.MovedElsewhere) > 0
 		h := New(s, waves, id, assumedDrills...)
 		if len(h.Waves) == 0 || !h.isAboutClustersOf(f) {
 			continue

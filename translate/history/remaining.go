@@ -14,6 +14,9 @@ type PairState struct {
 	Flows    FlowsBySource
 	// Groups are the recorded states of the groups, corrected by what the clusters show.
 	Groups []GroupStatus
+	// Standbys has, for a cluster that cannot be read, the clusters to which its groups may fail over. Without an entry, that is
+	// the other one of the pair.
+	Standbys map[string][]string
 	// LeftBehind is the result of History.LeftBehind.
 	LeftBehind snapshot.Outages
 

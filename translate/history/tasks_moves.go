@@ -67,36 +67,37 @@ func (h *History) isBeingMovedBy(m *Move, group string) bool {
 	return last.Move == m && !m.IsFinished()
 }
 
-// failoverTasks returns a task to fail over if exactly one of the two clusters cannot be read. It returns nil if no
-// group and no producer is expected on that cluster any more, unless it may have groups that are in no wave.
-func (h *History) failoverTasks(pair PairState) []Task {
-	unread, survivor := h.Home.Source, h.Home.Target
-	if pair.Clusters[unread].IsRead == pair.Clusters[survivor].IsRead {
-		return nil
-	}
-	if pair.Clusters[unread].IsRead {
-		unread, survivor = survivor, unread
-	}
-	t := Task{
-		Kind:    TaskFailOver,
-		From:    unread,
-		To:      survivor,
-		Topics:  h.ProducersLeftOn(unread).Topics,
-		Forward: &NextMove{To: survivor, IsFailover: true},
-	}
-	for _, g := range pair.Groups {
-		if g.Cluster == unread {
-			t.Groups = append(t.Groups, g.Group)
+// failoverTasks returns a task for each standby of a cluster that cannot be read. It returns none if no group and no
+// producer is expected on that cluster any more, unless it may have groups that are in no wave.
+func (h *History) failoverTasks(pair PairState) (tasks []Task) {
+	for _, id := range []mm2.FlowID{h.Home, h.Home.Reversed()} {
+		unread, other := id.Source, id.Target
+		if pair.Clusters[unread].IsRead {
+			continue
+		}
+		standbys, areGiven := pair.Standbys[unread]
+		if !areGiven && pair.Clusters[other].IsRead {
+			standbys = []string{other}
+		}
+
+		t := Task{Kind: TaskFailOver, From: unread, Topics: h.ProducersLeftOn(unread).Topics}
+		for _, g := range pair.Groups {
+			if g.Cluster == unread {
+				t.Groups = append(t.Groups, g.Group)
+			}
+		}
+
+		// The groups that are in no wave cannot be listed without their cluster. They would follow those that have moved.
+		isHome := unread == h.Home.Source || pair.IsTwoWay
+		mayHaveOthers := isHome && !h.hasFailedOverAllFrom(unread)
+		for _, standby := range standbys {
+			if len(t.Groups)+len(t.Topics) > 0 || mayHaveOthers && (standby == other || len(h.Written) == 0) {
+				t.To, t.Forward = standby, &NextMove{To: standby, IsFailover: true}
+				tasks = append(tasks, t)
+			}
 		}
 	}
-
-	// The groups that are in no wave cannot be listed without their cluster.
-	isHome := unread == h.Home.Source || pair.IsTwoWay
-	mayHaveOthers := isHome && !h.hasFailedOverAllFrom(unread)
-	if len(t.Groups)+len(t.Topics) == 0 && !mayHaveOthers {
-		return nil
-	}
-	return []Task{t}
+	return tasks
 }
 
 // hasFailedOverAllFrom reports whether the last written move was a failover of all groups of a cluster,

@@ -3,6 +3,7 @@ package cutovercmd
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -10,10 +11,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // NewStatus returns the command cutover status.
@@ -57,7 +61,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	q := cutover.Request{Store: o.History.Store, RunCommand: o.waveCommandLine}
 	hasOnlyClientFile := o.TargetConfig != "" && o.DeploymentOfLastFailover() != nil
 	if q.Planning.Tool = cli.Tool(); o.NamesClusters() || hasOnlyClientFile {
-		if q, err = o.request(ctx); err != nil {
+		if q, err = o.requestStatus(ctx); err != nil {
 			return err
 		}
 		defer q.Session.Close()
@@ -89,4 +93,30 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		return exit.With(exit.Incomplete)
 	}
 	return nil
+}
+
+// requestStatus is request, but also takes a --flow that only the history has, as when that flow's worker is down and others answer.
+func (o *cutoverOptions) requestStatus(ctx context.Context) (cutover.Request, error) {
+	q, err := o.request(ctx)
+	if exit.CodeOf(err) != exit.Usage || len(o.Flows) != 1 {
+		return q, err
+	}
+	waves, _ := o.History.Store.Waves() // the first error stands
+	name, _ := input.ParseFlowFlag(o.Flows[0])
+	id := mm2.ParseFlowID(name)
+	if !slices.Contains(history.FlowsOf(waves), id) {
+		return q, err
+	}
+
+	o.Flows = nil
+	whole, wholeErr := o.request(ctx)
+	if wholeErr != nil {
+		return q, err
+	}
+	if !whole.Session.HasClusterBeside(id) {
+		whole.Session.Close()
+		return q, err
+	}
+	whole.Planning.Flow = name
+	return whole, nil
 }

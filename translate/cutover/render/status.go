@@ -9,6 +9,7 @@ import (
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -141,6 +142,7 @@ func (form statusForm) writeTasks(out *layout.FieldWriter, s *cutover.Status, o 
 			label = fmt.Sprintf("%d. %s", i+1, label)
 		}
 		writeTask(out, label, &steps[i], o)
+		writeOtherStandbys(out, &steps[i], s.Tasks)
 	}
 }
 
@@ -206,18 +208,19 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 
 // summarizeStatus counts the groups in each state, and the steps that are left.
 func summarizeStatus(s *cutover.Status) string {
-	counts := map[string]int{}
+	var all []string // one ID may run in several regions
+	byLabel := map[string][]string{}
 	for _, g := range s.Groups {
-		counts[labelOf(g)]++
+		all, byLabel[labelOf(g)] = append(all, g.Group), append(byLabel[labelOf(g)], g.Group)
 	}
 	var parts []string
 	for _, x := range stateLabels {
-		if counts[x.label] > 0 {
-			parts = append(parts, fmt.Sprintf("%s %s", finding.FormatCount(counts[x.label]), x.label))
+		if n := len(sorted.Set(byLabel[x.label])); n > 0 {
+			parts = append(parts, fmt.Sprintf("%s %s", finding.FormatCount(n), x.label))
 		}
 	}
 
-	text := strings.TrimSuffix(count(len(s.Groups), "group")+": "+strings.Join(parts, ", "), ": ")
+	text := strings.TrimSuffix(count(len(sorted.Set(all)), "group")+": "+strings.Join(parts, ", "), ": ")
 	if s.HasLoop() {
 		text = "the flows form a replication loop; " + text
 	}
@@ -252,7 +255,7 @@ func hasRequiredStep(s *cutover.Status) bool {
 // countSteps counts what is left of the way back, and the tasks beside it that are of a counted kind.
 func countSteps(s *cutover.Status, isCounted func(history.TaskKind) bool) int {
 	n := s.WayBack.Count(history.StepToDo)
-	for _, t := range tasksBesideWayBack(s, Options{}) {
+	for _, t := range withOneFailoverEach(tasksBesideWayBack(s, Options{})) {
 		if isCounted(t.Kind) {
 			n++
 		}

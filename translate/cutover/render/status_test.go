@@ -88,3 +88,13 @@ func TestStepsAreNumberedAsTheyMustBeTaken(t *testing.T) {
 	got := regexp.MustCompile(`\d steps left|\d\. to do +\S+`).FindAllString(out.String(), -1)
 	wantText(t, strings.Join(got, "; "), `3 steps left; 1. to do  Stop; 2. to do  Start; 3. to do  "a"`)
 }
+
+func TestOneIDInTwoRegionsIsOneGroup(t *testing.T) {
+	s := &cutover.Status{IsLive: true, Waves: 2, Groups: []history.GroupStatus{
+		{Group: "billing", Flow: "eu->hub", State: history.Moved},
+		{Group: "billing", Flow: "us->hub", State: history.Moved},
+	}}
+	if got := summarizeStatus(s); got != "1 group: 1 moved" {
+		t.Error(got)
+	}
+}

@@ -48,10 +48,33 @@ func writeTask(out *layout.FieldWriter, label string, t *cutover.Task, o Options
 	out.Field(drillAlternative(t))
 }
 
+// withOneFailoverEach keeps the first failover from each cluster. Those to its other standbys are alternatives, and no further steps.
+func withOneFailoverEach(tasks []cutover.Task) (kept []cutover.Task) {
+	for _, t := range tasks {
+		if !slices.ContainsFunc(kept, func(earlier cutover.Task) bool { return areFailoversOfOneCluster(&earlier, &t) }) {
+			kept = append(kept, t)
+		}
+	}
+	return kept
+}
+
+func areFailoversOfOneCluster(a, b *cutover.Task) bool {
+	return a.Kind == history.TaskFailOver && b.Kind == history.TaskFailOver && a.From == b.From
+}
+
+func writeOtherStandbys(out *layout.FieldWriter, written *cutover.Task, all []cutover.Task) {
+	for _, t := range all {
+		if areFailoversOfOneCluster(written, &t) && t.To != written.To {
+			text := fmt.Sprintf("To fail over to %q instead (mm2doctor diagnose compares the standbys):", t.To)
+			out.Field(layout.Field{Label: "or", Text: text, Command: t.Command})
+		}
+	}
+}
+
 // tasksInReadingOrder orders the tasks for a reader who works from the top. A flow must stop before consumers start. The
 // question of a drill precedes even that: after a drill, the other tasks would take production's protection away.
 func tasksInReadingOrder(s *cutover.Status, o Options) []cutover.Task {
-	tasks := withExportBeforeRestart(tasksBesideWayBack(s, o))
+	tasks := withExportBeforeRestart(withOneFailoverEach(tasksBesideWayBack(s, o)))
 	urgency := map[history.TaskKind]int{history.TaskRuleOutDrill: 3, history.TaskSettleMove: 2, history.TaskStopFlow: 1}
 	slices.SortStableFunc(tasks, func(a, b cutover.Task) int { return urgency[b.Kind] - urgency[a.Kind] })
 	return tasks
