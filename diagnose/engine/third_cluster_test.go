@@ -149,6 +149,11 @@ func TestStoppedConnectorsOfALostSourceAreNoFault(t *testing.T) {
 func TestExclusionAfterAMoveTakesNoGroupOutOfScope(t *testing.T) {
 	s := recordedDeployment(t, "migration-prefixed")
 	s.Scope.Homes = allGroupsOn("new")
+	for i := range s.Flows {
+		if f := &s.Flows[i]; f.Source == "old" {
+			editConfigs(f, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroupsExclude, "batch") })
+		}
+	}
 	r, _ := Run(s, Options{})
 	for _, skipped := range r.SkippedGroups {
 		if skipped.Filter == finding.GroupFilter {

@@ -27,6 +27,9 @@ type Status struct {
 	ReadErrors    []string              `json:"readErrors,omitempty"` // of the clusters and plans that could not be read
 	Notes         []string              `json:"notes,omitempty"`      // risks for which there is no task
 	WayBack       *WayBack              `json:"wayBack,omitempty"`    // after a failover whose source has returned
+
+	// HasUncheckedGroups is set if groups have left the pair of clusters that was read. A note names them.
+	HasUncheckedGroups bool `json:"-"`
 }
 
 // NeedsAttention reports whether the clusters contradict the history of any group, or have a loop or a failed flow.

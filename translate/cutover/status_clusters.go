@@ -179,7 +179,7 @@ func (s *Status) dropDeparted(r *route) {
 		}
 		return hasDeparted
 	})
-	if len(ids) > 0 {
+	if s.HasUncheckedGroups = len(ids) > 0; s.HasUncheckedGroups {
 		s.Notes = append(s.Notes, fmt.Sprintf("These groups have last moved along another flow than %s, and are shown as recorded: %s. "+
 			"To check them, name that flow with --flow.", r.history.Home, flow.JoinTruncated(sorted.Set(ids), 8)))
 	}

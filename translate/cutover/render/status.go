@@ -196,7 +196,7 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		return "UNCONFIRMED", term.StyleUnknown, text + "; the clusters were not read"
 	case hasRequiredStep(s):
 		return "PARTIAL", term.StyleWarning, text
-	case slices.ContainsFunc(s.Groups, mayBeInDrill):
+	case slices.ContainsFunc(s.Groups, mayBeInDrill), s.HasUncheckedGroups:
 		return "UNCONFIRMED", term.StyleUnknown, text
 	case slices.ContainsFunc(s.Groups, hasMovedWithoutWave), slices.ContainsFunc(s.Groups, hasUnknownHome):
 		return "UNCONFIRMED", term.StyleUnknown, text // nothing to compare with

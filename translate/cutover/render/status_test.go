@@ -98,3 +98,10 @@ func TestOneIDInTwoRegionsIsOneGroup(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestGroupsThatWereNotCheckedAreNotHealthy(t *testing.T) {
+	s := &cutover.Status{IsLive: true, Waves: 1, HasUncheckedGroups: true, Groups: []history.GroupStatus{{State: history.Moved}}}
+	if word, _, _ := statusVerdict(s); word != "UNCONFIRMED" {
+		t.Error(word)
+	}
+}
