@@ -109,7 +109,8 @@ func (r *route) flowOfStatus(ctx context.Context) (mm2.FlowID, error) {
 		return mm2.FlowID{}, nil
 	}
 	named := mm2.ParseFlowID(planner.NormalizeFlowName(r.Planning.Flow))
-	if _, isInInput := r.Session.FindFlow(named); !isInInput && r.Session.HasClusterBeside(named) && slices.Contains(history.FlowsOf(r.waves), named) {
+	_, isInInput := r.Session.FindFlow(named)
+	if !isInInput && r.Session.HasClusterBeside(named) && slices.Contains(history.FlowsOf(r.waves), named) {
 		return named, nil
 	}
 	flows := r.Session.Flows()
