@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // Status is the result of `cutover status`. It lists each group once: first those of each wave, in the order in which
@@ -26,6 +27,9 @@ type Status struct {
 	ReadErrors    []string              `json:"readErrors,omitempty"` // of the clusters and plans that could not be read
 	Notes         []string              `json:"notes,omitempty"`      // risks for which there is no task
 	WayBack       *WayBack              `json:"wayBack,omitempty"`    // after a failover whose source has returned
+
+	// HasUncheckedGroups is set if groups have left the pair of clusters that was read. A note names them.
+	HasUncheckedGroups bool `json:"-"`
 }
 
 // NeedsAttention reports whether the clusters contradict the history of any group, or have a loop or a failed flow.
@@ -103,6 +107,11 @@ func (r *route) flowOfStatus(ctx context.Context) (mm2.FlowID, error) {
 	}
 	if r.Session == nil {
 		return mm2.FlowID{}, nil
+	}
+	named := mm2.ParseFlowID(planner.NormalizeFlowName(r.Planning.Flow))
+	_, isInInput := r.Session.FindFlow(named)
+	if !isInInput && r.Session.HasClusterBeside(named) && slices.Contains(history.FlowsOf(r.waves), named) {
+		return named, nil
 	}
 	flows := r.Session.Flows()
 	areOpposite := len(flows) == 2 && flows[0].Source == flows[1].Target && flows[0].Target == flows[1].Source
