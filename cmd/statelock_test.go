@@ -24,7 +24,8 @@ func TestAStateFileHasOneWriter(t *testing.T) {
 	if err := errors.Join(os.WriteFile(state, nil, 0o600), os.Symlink(state, link)); err != nil {
 		t.Skip(err)
 	}
-	for _, args := range [][]string{{"follow", "--yes", "--state-out", state}, {"translate", "--state-out", state}, {"translate", "--state-out", link}, {"translate", "--plan-out", state}} {
+	for _, args := range [][]string{{"follow", "--yes", "--state-out", state}, {"translate", "--state-out", state},
+		{"translate", "--state-out", link}, {"translate", "--plan-out", state}} {
 		var out, errs bytes.Buffer
 		code := Main(append(args, "mm2.properties"), &term.Streams{Out: &out, Err: &errs, Env: os.Getenv})
 		if code != exit.Refused || !strings.Contains(errs.String(), "another mm2doctor process is using "+state) {
