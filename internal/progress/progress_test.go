@@ -24,3 +24,9 @@ func TestDescribe(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobEndsAtItsTimeLimit(t *testing.T) {
+	if got := DescribeWithin(1, 100, time.Minute, 4*time.Minute); got != "1%, about 4m left" {
+		t.Error(got)
+	}
+}

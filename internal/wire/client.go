@@ -98,6 +98,7 @@ type Client struct {
 	tiers            tierCache
 	pendingLogins    atomic.Int32 // logins that are waiting for a token, a ticket or AWS credentials
 	latestDuration   atomic.Int64 // of the latest successful request, in nanoseconds
+	shortestDuration atomic.Int64
 	pageCalls        batcher[pageCall]
 	offsetsCalls     batcher[offsetsCall]
 

@@ -168,7 +168,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 		c.waits.recordStall(time.Since(begun) - time.Duration(lastProgress.Load()))
 	}
 	if err == nil {
-		c.latestDuration.Store(int64(time.Since(begun)))
+		c.recordDuration(time.Since(begun))
 		m.raw, err = decodeResponse(req, resp, m.raw)
 	}
 	if err != nil {
@@ -215,3 +215,14 @@ func (c *Client) requestInRange(ctx context.Context, n node, req kmsg.Request, l
 	_, err := c.send(ctx, n, req, resp, nil)
 	return resp, err
 }
+
+// recordDuration takes the time of a successful request. Of two concurrent calls, either may win.
+func (c *Client) recordDuration(d time.Duration) {
+	c.latestDuration.Store(int64(d))
+	if shortest := c.RoundTrip(); shortest == 0 || d < shortest {
+		c.shortestDuration.Store(int64(d))
+	}
+}
+
+// RoundTrip estimates the network's delay by the fastest request so far. It is 0 before the first one.
+func (c *Client) RoundTrip() time.Duration { return time.Duration(c.shortestDuration.Load()) }

@@ -192,14 +192,19 @@ func (l *locator) comparePendingPartitions(ctx context.Context, todo []*partitio
 func (l *locator) runSearches(activity, unit string, n int, do func(i int, memory *lease)) {
 	var mu sync.Mutex
 	done, begun, shown := 0, time.Now(), time.Time{}
-	l.pool.run(n, cmp.Or(l.opts.Parallelism, maxSearches), l.budget.searches.begin, func(i int, memory *lease) {
+	var roundTrip time.Duration
+	for _, f := range l.fetchers {
+		roundTrip = max(roundTrip, f.client.RoundTrip())
+	}
+	l.pool.run(n, cmp.Or(l.opts.Parallelism, searchesAt(roundTrip)), l.budget.searches.begin, func(i int, memory *lease) {
 		do(i, memory)
 		l.budget.searches.end()
 		mu.Lock()
 		defer mu.Unlock()
 		if done++; done == n || time.Since(shown) >= progressEvery {
 			shown = time.Now()
-			l.opts.Progress(fmt.Sprintf("%s %d %s: %s", activity, n, unit, progress.Describe(int64(done), int64(n), time.Since(begun))))
+			state := progress.DescribeWithin(int64(done), int64(n), time.Since(begun), l.budget.timeLeft(1))
+			l.opts.Progress(fmt.Sprintf("%s %d %s: %s", activity, n, unit, state))
 		}
 	})
 }

@@ -27,7 +27,7 @@ type Options struct {
 	Budget              ReadBudget
 	LimitReadsOnceFound bool         // read less once a matching record is found, at the cost of looser bounds; used by the follow command
 	Progress            func(string) // receives progress messages; never called concurrently
-	Parallelism         int          // partitions compared at once; 0 chooses by the budget
+	Parallelism         int          // partitions compared at once; 0 chooses by the budget and the round-trip time
 	// SnapshotSyncs may be nil. It returns a partition's offset syncs from a saved snapshot, their number, and the snapshot's time in ms.
 	// It is used if the source is lost and no live offset syncs are available.
 	SnapshotSyncs func(planner.TranslationRequest) (l ranges.OffsetLocator, syncs int, at int64)

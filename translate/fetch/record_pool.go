@@ -4,12 +4,17 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"time"
 )
 
 const (
 	// maxSearches is the most partitions that are searched at once. Their fetches are combined into shared requests.
 	// The round trips to a distant cluster then depend on the steps of one search, and not on the number of partitions.
 	maxSearches = 1024
+	// nearSearches keep the cores busy if the clusters are near. More would only hold more responses in memory.
+	nearSearches = 96
+	// searchesPerMs is how many more it takes to hide a millisecond of round-trip time.
+	searchesPerMs = 48
 	// maxSharedRecords limits the records that all concurrent searches together have cached or are fetching. They take
 	// about 36 MB, and twice that while they are being compared.
 	maxSharedRecords = 768 << 10
@@ -20,6 +25,11 @@ const (
 	denseRecordBytes = 16
 	minKeptRecords   = 2048
 )
+
+// searchesAt returns how many partitions to search at once, given the round-trip time to the farther cluster.
+func searchesAt(roundTrip time.Duration) int {
+	return min(nearSearches+searchesPerMs*int(roundTrip.Milliseconds()), maxSearches)
+}
 
 // recordPool limits the number of records that concurrent searches hold in memory. A search that would exceed the limit
 // waits, and the oldest waiting search continues first. The zero value is ready to use.

@@ -73,3 +73,11 @@ func TestOversizedBatchesStayWithinThePool(t *testing.T) {
 		}
 	})
 }
+
+func TestADistantClusterGetsMoreSearches(t *testing.T) {
+	for roundTrip, want := range map[time.Duration]int{0: 96, 300 * time.Microsecond: 96, 5 * time.Millisecond: 336, 80 * time.Millisecond: 1024} {
+		if got := searchesAt(roundTrip); got != want {
+			t.Errorf("%s: %d searches, want %d", roundTrip, got, want)
+		}
+	}
+}
