@@ -1,13 +1,15 @@
 package security
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/segmentio/kafka-go/sasl"
-	msk "github.com/twmb/franz-go/pkg/sasl/aws"
 
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/security/aws"
 )
@@ -24,28 +26,48 @@ func mskMechanism(l loginModule) (sasl.Mechanism, error) {
 	if err != nil {
 		return nil, err
 	}
-	source = aws.CachingProvider(source)
-	return franzMechanism{
-		msk.ManagedStreamingIAM(func(ctx context.Context) (msk.Auth, error) {
-			c, err := source(ctx)
-			if err != nil {
-				return msk.Auth{}, l.err("no AWS credentials: "+err.Error(), "correct that, or choose another source with --aws-credentials")
-			}
-			return msk.Auth{
-				AccessKey:    c.AccessKey,
-				SecretKey:    c.SecretKey.Reveal(),
-				SessionToken: c.SessionToken.Reveal(),
-				UserAgent:    "mm2doctor",
-			}, nil
-		}),
-		func(_ string, err error) error {
-			var own *PropertyError
-			if errors.As(err, &own) {
-				return err
-			}
-			return l.err("cannot sign the request: "+err.Error(), "use the broker host names that MSK provides, or set AWS_REGION")
-		},
-	}, nil
+	return mskIAM{l, aws.CachingProvider(source)}, nil
+}
+
+// awsRegion matches a region, such as eu-west-1 or us-gov-east-1, anywhere in a host name, where Amazon's client finds it too.
+var awsRegion = lazy.MustCompile(`\b(?:eusc-)?[a-z]{2}(?:-gov|-iso[a-z]?)?-(?:central|(?:north|south|east|west){1,2})-\d+`)
+
+// mskIAM signs each login for the broker's own region, since the two clusters may be in different ones.
+type mskIAM struct {
+	module      loginModule
+	credentials aws.CredentialsProvider
+}
+
+func (mskIAM) Name() string { return "AWS_MSK_IAM" }
+
+func (m mskIAM) Start(ctx context.Context) (sasl.StateMachine, []byte, error) {
+	c, err := m.credentials(ctx)
+	if err != nil {
+		return nil, nil, m.module.err("no AWS credentials: "+err.Error(), "correct that, or choose another source with --aws-credentials")
+	}
+	host := cmp.Or(sasl.MetadataFromContext(ctx), &sasl.Metadata{}).Host
+	region := m.regionOf(host)
+	if region == "" {
+		return nil, nil, m.module.err("cannot sign the request: the host name "+host+" has no region",
+			"use the broker host names that MSK provides, or set AWS_REGION")
+	}
+	login, err := aws.MSKLogin(host, region, c, time.Now())
+	return m, login, err
+}
+
+func (m mskIAM) regionOf(host string) string {
+	if found := awsRegion.FindAllString(strings.ToLower(host), -1); len(found) > 0 {
+		return found[len(found)-1] // the cluster's own name comes first, and may contain another region
+	}
+	env := m.module.p.options.env
+	return cmp.Or(env("AWS_REGION"), env("AWS_DEFAULT_REGION"))
+}
+
+func (mskIAM) Next(_ context.Context, reply []byte) (bool, []byte, error) {
+	if len(reply) == 0 {
+		return false, nil, errors.New("the broker did not confirm the AWS_MSK_IAM login")
+	}
+	return true, nil, nil
 }
 
 func (l loginModule) awsSource() (aws.CredentialsProvider, error) {

@@ -95,3 +95,25 @@ func TestMSKUsesOnlyConfiguredCredentialSource(t *testing.T) {
 		}
 	}
 }
+
+func TestMSKSignsForRegionInHostName(t *testing.T) {
+	env := map[string]string{"AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_REGION": "ca-central-1"}
+	properties := []Property{{"security.protocol", "SASL_SSL", ""}, {"sasl.mechanism", "AWS_MSK_IAM", ""}, {"sasl.jaas.config", iamModule + ";", ""}}
+	s, err := ParseConnectionSettings(properties, CredentialOptions{AWSCredentials: "env", Getenv: func(k string) string { return env[k] }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for host, region := range map[string]string{
+		"b-1.eu-west-1.example.com":                              "eu-west-1",
+		"kafka-ap-southeast-2-b1.example.com":                    "ap-southeast-2",
+		"b-1.us-east-1.abc.c2.kafka.us-gov-west-1.amazonaws.com": "us-gov-west-1",
+		"b-1.x.c2.kafka.eusc-de-east-1.amazonaws.eu":             "eusc-de-east-1",
+		"b-1.x.c2.kafka.cn-northwest-1.amazonaws.com.cn":         "cn-northwest-1",
+		"my-broker-1.example.com":                                "ca-central-1",
+	} {
+		_, login, err := s.SASL.Start(sasl.WithMetadata(context.Background(), &sasl.Metadata{Host: host, Port: 9098}))
+		if err != nil || !strings.Contains(string(login), "/"+region+"/kafka-cluster/") {
+			t.Errorf("%s: %v, want %s in %s", host, err, region, login)
+		}
+	}
+}
