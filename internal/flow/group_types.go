@@ -23,7 +23,7 @@ func GroupTypesIncompatible(src, dst kafka.GroupType, targetVersion string) bool
 	case pair(kafka.TypeConsumer, kafka.TypeStreams):
 		return true
 	}
-	return src == kafka.TypeStreams && strings.HasPrefix(targetVersion, "4.1")
+	return pair(kafka.TypeClassic, kafka.TypeStreams) && strings.HasPrefix(targetVersion, "4.1")
 }
 
 // CannotDescribeGroupType reports whether MirrorMaker 2's admin client fails on groups of type t: always on streams groups, and before

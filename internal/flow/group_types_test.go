@@ -21,6 +21,7 @@ func TestGroupTypesIncompatible(t *testing.T) {
 		{kafka.TypeStreams, kafka.TypeConsumer, "4.3", true},
 		{kafka.TypeStreams, kafka.TypeClassic, "4.3", false},
 		{kafka.TypeStreams, kafka.TypeClassic, "4.1", true},
+		{kafka.TypeClassic, kafka.TypeStreams, "4.1", true}, // read in GroupMetadataManager.java
 		{kafka.TypeClassic, kafka.TypeShare, "4.3", true},
 		{kafka.TypeConsumer, kafka.TypeShare, "4.3", true},
 		{kafka.TypeShare, kafka.TypeClassic, "4.3", true},

@@ -153,6 +153,14 @@ func (p Policy) UpstreamTopic(topic string) (name string, remote, known bool) {
 	return "", false, false
 }
 
+// OriginalTopic returns a topic's name without the prefixes of all clusters that it has passed, as orders for b.c.orders.
+func (p Policy) OriginalTopic(topic string) string {
+	if upstream, isRemote, _ := p.UpstreamTopic(topic); isRemote && upstream != topic {
+		return p.OriginalTopic(upstream)
+	}
+	return topic
+}
+
 // OriginOn returns the name that a remote topic has on the cluster that it was replicated from, if that is alias. It
 // finds none if the policy keeps names.
 func (p Policy) OriginOn(alias, topic string) (name string, isFromAlias bool) {

@@ -138,3 +138,11 @@ func deref(s *string) string {
 	}
 	return *s
 }
+
+func TestOriginalTopicHasNoPrefix(t *testing.T) {
+	for kind, want := range map[PolicyKind]string{PolicyDefault: "orders", PolicyIdentity: "b.c.orders"} {
+		if got := (Policy{Kind: kind, Separator: "."}).OriginalTopic("b.c.orders"); got != want {
+			t.Errorf("%v: got %s, want %s", kind, got, want)
+		}
+	}
+}

@@ -143,6 +143,13 @@ func connectRuntimeBugs() []Bug {
 			Workaround: "Ignore it.",
 		},
 		{
+			ID: "KAFKA-17871", Component: ComponentConnectRuntime, Status: Fixed, Impact: StaleOffset, Affects: spans("2.4.0..4.4.0"),
+			Title:      "Stopping a task that waits for its stored offsets can hang the worker",
+			Effect:     "If the producer of the offsets topic hangs, so does the herder: no task starts or stops, and changes have no effect.",
+			Conditions: []Condition{unobservable("a task is stopped while it waits for its stored offsets")},
+			Workaround: "Restart the worker; upgrade.",
+		},
+		{
 			ID:         "KAFKA-14021",
 			Component:  ComponentConnectRuntime,
 			Status:     BehaviourChange,

@@ -55,8 +55,7 @@ func findCommitsOnRemoteTopics(f *flow.Flow) check.Problem {
 // unchanged, to a different topic (KAFKA-12635). o is an offset for a topic that was replicated from the target, and
 // the checkpoint is for the original of that topic. It returns nil if there is no such checkpoint.
 func untranslatedCheckpoint(f *flow.Flow, group string, o snapshot.CommittedOffset) *snapshot.Checkpoint {
-	original, _, _ := f.EffectiveReplicationPolicy().UpstreamTopic(o.Topic)
-	c := f.CheckpointFor(group, original, o.Partition)
+	c := f.CheckpointFor(group, f.EffectiveReplicationPolicy().OriginalTopic(o.Topic), o.Partition)
 	if c == nil || c.Upstream != c.Downstream || !f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24) {
 		return nil
 	}
