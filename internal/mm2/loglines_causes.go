@@ -49,8 +49,9 @@ type FailureCause struct {
 var clientSecurity = []string{"security.protocol", "sasl.mechanism"}
 
 const (
-	everyClient = " On Connect, the worker (also producer., consumer., admin.) and each connector (source.cluster., target.cluster.) need their own."
-	moreRoom    = "add tasks or workers if there are fewer than partitions, and check the load of the target's brokers."
+	everyClient = " On Connect, the worker (also producer., consumer., admin.) and each connector (source.cluster., target.cluster., " +
+		"and producer.override. if that has an address) need their own."
+	moreRoom = "add tasks or workers if there are fewer than partitions, and check the load of the target's brokers."
 )
 
 // Stack frames that show where a record failed, whatever the exception.

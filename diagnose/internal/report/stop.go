@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -120,9 +121,11 @@ func guessesForStop(row flow.GroupPartition, holdup finding.Holdup) []guess {
 		return []guess{{true, "MirrorMaker 2 is stopped"}, {true, "its source connector has failed or is paused"}}
 	case finding.HoldupReplication:
 		mayBeExcluded := !links.IsIdle(f, finding.StageReplication) && !f.SourceTopicFilterDecision(row.Topic).Known
+		isRedirected := f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known()
 		return []guess{
+			{isRedirected, "the producer lacks the security settings for " + mm2.KeyProducerOverrideBootstrap},
 			{mayBeExcluded, "topics or topics.exclude now leaves out " + row.Topic},
-			{true, "the source connector has failed or is paused"},
+			{!f.Tasks.Known(), "the source connector has failed or is paused"},
 			{true, "MirrorMaker 2 is stopped, or cannot reach a cluster"},
 		}
 	case finding.HoldupOffsetSyncs:
