@@ -113,6 +113,8 @@ func TestUnintendedSettingIsNamedInAHealthyVerdict(t *testing.T) {
 	for _, found := range []snapshot.LintFinding{
 		{Code: 507, Slug: "unknown-key", Severity: "warning", Key: "topics.rename.format", Cause: "topics.rename.format is ignored."},
 		{Code: 210, Slug: "converter-missing", Severity: "warning", Key: "header.converter", Cause: "There is no header.converter."},
+		{Code: 502, Slug: "malformed-line", Severity: "error", Key: "topics.exclude", Cause: "topics.exclude ends on its first line."},
+		{Code: 504, Slug: "malformed-value", Severity: "error", Key: "spec.target.config.acks", Cause: "spec.target.config.acks is null."},
 	} {
 		s := *flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-302/near.json")
 		s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{found})

@@ -3,7 +3,6 @@ package lint
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -13,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
-// aspect is something about a flow that no automatic fix may change.
+// aspect is something about a flow of whose change a fix warns, and which check --fix leaves to the user.
 type aspect int
 
 const (
@@ -86,7 +85,7 @@ func keepsFlows(original loader.File, edited []byte, o Options) bool {
 	for _, release := range releasesToTry(o.Version) {
 		before := loader.Load([]loader.File{original}, release).Items
 		after := loader.Load([]loader.File{{Name: original.Name, Bytes: edited}}, release).Items
-		if !maps.Equal(behaviorOf(before, release).values, behaviorOf(after, release).values) {
+		if !behaviorOf(before, release).changesHarmlesslyTo(behaviorOf(after, release)) {
 			return false
 		}
 		if slices.ContainsFunc(before, declaresVersion) {

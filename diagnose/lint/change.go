@@ -28,12 +28,17 @@ type change struct {
 	key   string // as it has to be written, with its prefix; empty for a removal
 	value string
 	place string // for addKey: where to add it, in words
-	// isCertain is true for a new name that has no rival, so that check --fix may write it.
+	// isCertain is true if the file shows beyond doubt what was meant, as with a new name that has no rival.
 	isCertain bool
 }
 
 func newValue(at location, value string) change {
 	return change{kind: setValue, at: at, key: at.key, value: value}
+}
+
+// respelling is the change to a value that differs from the written one only in its form.
+func respelling(at location, value string) change {
+	return change{kind: setValue, at: at, key: at.key, value: value, isCertain: true}
 }
 
 func newLine(file, key, value string) change {

@@ -66,7 +66,7 @@ func TestValueValidationByRelease(t *testing.T) {
 		{"east.consumer.auto.offset.reset = Earliest", mm2.Version{}, "error"},
 		{"east.consumer.client.dns.lookup = default", mm2.V(2, 8, 2), ""}, {"east.consumer.client.dns.lookup = default", mm2.V(3, 4, 0), "error"},
 		{"east.consumer.client.dns.lookup = default", mm2.Version{}, "warning"},
-		{"west.security.protocol = ssl", mm2.V(3, 4, 0), "error"}, {"west.security.protocol = ssl", mm2.V(3, 6, 2), ""}, {"west.security.protocol = ssl", mm2.Version{}, ""},
+		{"west.security.protocol = ssl", mm2.V(3, 4, 0), "error"}, {"west.security.protocol = ssl", mm2.V(3, 6, 2), ""}, {"west.security.protocol = ssl", mm2.Version{}, "warning"},
 		{"west.producer.compression.gzip.level = 0", mm2.V(4, 1, 1), "error"}, {"west.producer.linger.ms = -1", mm2.V(2, 8, 2), "error"},
 		{"east.consumer.max.poll.records = 0", mm2.Version{}, "error"}, {"west.sasl.login.refresh.window.factor = 0.9d", mm2.Version{}, ""},
 		{"topics = a,a", mm2.V(4, 1, 1), ""}, {"topics = a,a", mm2.V(4, 2, 0), "error"},

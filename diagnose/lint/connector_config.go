@@ -27,6 +27,7 @@ func checkConnectorKeys(all *fileSet, c loader.Connector) problems {
 		return nil // the resource of a Terraform provider has arguments of its own instead of keys
 	}
 	s := &setup{files: all, mode: mm2.ModeConnect, file: c.File, version: all.opts.Version, standalone: c.IsStandalone}
+	s.partial = map[string]bool{c.File: all.templateOf(c.File).MayAddSettings()}
 	if c.Managed {
 		s.mode = mm2.ModeMSKConnect
 	}
@@ -56,6 +57,8 @@ func (c connectorConfig) check() (found problems) {
 			found = append(found, c.checkOverriddenField(f)...)
 		case f.Value.IsKind(confdoc.MapNode), f.Value.IsKind(confdoc.ListNode):
 			found = append(found, nestedSetting{c.setup, at, f})
+		case c.setup.rejectsAsNull(f.Value):
+			found = append(found, nullSetting{c.setup, at, f.Key})
 		default:
 			found = append(found, c.checkField(f, at, context)...)
 		}
@@ -152,6 +155,33 @@ func (p nestedSetting) describe() draft {
 			p.field.Key, p.field.Value.Kind),
 		fixes: p.setup.textOnlyFix("Write lists as one comma-separated string, and nested keys with dots."),
 	}
+}
+
+// rejectsAsNull is false in a template, which may add the value, and where null removes the key: in a patch, and in Terraform.
+func (s *setup) rejectsAsNull(value *confdoc.Node) bool {
+	return value.IsKind(confdoc.NullNode) && !s.isPartial() && s.mode != mm2.ModeMSKConnect
+}
+
+// nullSetting is a key without a value. Connect rejects it (KAFKA-13306), and so does Strimzi's AbstractConfiguration.
+type nullSetting struct {
+	setup *setup
+	at    location
+	key   string
+}
+
+func (p nullSetting) describe() draft {
+	d := draft{
+		slug:        slugs.MalformedValue,
+		severity:    finding.Error,
+		at:          p.at,
+		cause:       printable(p.key) + " is null, which is neither an empty value nor the default.",
+		consequence: "Connect rejects the connector's configuration.",
+		fixes:       p.setup.fixBy(removal(p.at), `Give it a value, or remove the line. An empty value is written as "".`),
+	}
+	if p.setup.mode == mm2.ModeStrimzi {
+		d.consequence = "Every reconciliation of the resource fails. Connectors that already run go on, but get no changes."
+	}
+	return d
 }
 
 type repeatedSetting struct {

@@ -26,10 +26,11 @@ func checkEntries(s *setup) (found problems) {
 
 	earlier := map[string]confdoc.PropertyEntry{}
 	brokenValueEnd := 0 // the last line so far of a value whose continuation was cut off; 0 if there is none
-	for _, e := range s.props.Entries {
+	listEnd := 0        // the index behind a list that was reported as a whole
+	for i, e := range s.props.Entries {
 		at := s.entryLocation(e)
 		switch {
-		case loader.IsTemplateEntry(e), s.clustersInferred && e.Key == "clusters":
+		case loader.IsTemplateEntry(e), s.clustersInferred && e.Key == "clusters", i < listEnd:
 			continue
 		case loader.FindPlaceholder(e.Key) != "":
 			found = append(found, placeholder{at: at})
@@ -48,6 +49,10 @@ func checkEntries(s *setup) (found problems) {
 			continue
 		}
 		if at == reportedAsClusters {
+			continue
+		}
+		if list, isBroken := findBrokenList(s, s.props.Entries[i:]); isBroken {
+			found, listEnd, s.files.invalid[at] = append(found, list), i+len(list.lines), true
 			continue
 		}
 
@@ -113,7 +118,7 @@ func (p repeatedEntry) describe() draft {
 		d.cause = fmt.Sprintf("%s is already set to the same value on line %d.", key, p.first.Line)
 	}
 	if strings.TrimSpace(p.first.Value) == strings.TrimSpace(s.props.Value(p.first.Key)) {
-		d.fixes[0].changes = []change{{kind: removeRepeat, at: s.entryLocation(p.first)}}
+		d.fixes[0].changes = []change{{kind: removeRepeat, at: s.entryLocation(p.first), isCertain: true}}
 	}
 	return d
 }

@@ -14,6 +14,7 @@ type fileSet struct {
 	order       map[string]int              // position of each file among the inputs, by name
 	templates   map[string]*loader.Template // by file
 	workerFiles []workerFile
+	objects     []loader.Object // of JSON and YAML, such as Kubernetes resources
 	setups      []*setup
 	// invalid marks settings whose value was reported or cannot be known. Rules about effective values ignore them.
 	invalid     map[location]bool
@@ -72,6 +73,7 @@ func (all *fileSet) addItem(item loader.Item) problems {
 	case loader.Connector:
 		return checkConnectorKeys(all, item)
 	case loader.Object:
+		all.objects = append(all.objects, item)
 		return findMisspeltConnectorClasses(item.File, item.Node)
 	case loader.Placeholder:
 		return problems{placeholder{at: locationOf(loader.Position(item))}}

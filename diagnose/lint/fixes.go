@@ -26,6 +26,10 @@ type remedy struct {
 	note string
 
 	isGuess bool // the user may have meant something else, so every effect on a running flow is told
+	// isUncertain is true if the new name or value is only the likeliest, so that check --fix does not write it.
+	isUncertain bool
+	// isInEffect is true if the flows already run with the value that the remedy gives them.
+	isInEffect bool
 	// isInert is true if it only removes a key that neither Kafka nor any rule reads, which needs no trial.
 	isInert bool
 	// fallback replaces the remedy if that fails its trial. It may be nil.
@@ -48,6 +52,12 @@ type remedy struct {
 
 // obstacleMark stands, in the text of a fallback, for the finding that rules out the first choice.
 const obstacleMark = "{obstacle}"
+
+// isDefinite reports whether the changes are all that the remedy asks for, and leave nothing to decide.
+func (r remedy) isDefinite() bool {
+	isPlain := sentence(r.paraphrase) == sentence(r.text) && r.note == ""
+	return !r.isGuess && !r.isUncertain && (isPlain || !slices.ContainsFunc(r.changes, func(c change) bool { return !c.isCertain }))
+}
 
 // forOneFlow returns the remedy or its fallback, whichever overrides a shared line, or nil.
 func (r *remedy) forOneFlow() *remedy {
@@ -140,7 +150,7 @@ func (s *setup) changeValueFix(at location, value string) []remedy {
 }
 
 func (s *setup) trimFix(at location, trimmed string) []remedy {
-	return s.fixBy(newValue(at, trimmed), "Remove the whitespace after %q at the end of the line.", trimmed)
+	return s.fixBy(respelling(at, trimmed), "Remove the whitespace after %q at the end of the line.", trimmed)
 }
 
 func (s *setup) renameFix(at location, key string) []remedy {

@@ -85,7 +85,7 @@ func TestHarmDependsOnReleaseAndFlow(t *testing.T) {
 		{name: "one replica of the records alone", slug: low, want: "5:warning",
 			file: oneFlow + "replication.factor = 1\ncheckpoints.topic.replication.factor = 3"},
 		{name: "storage topics", file: oneFlow + "replication.factor = 1\noffset.storage.replication.factor = 1",
-			slug: byDefault, want: "4:warning 4:warning 4:warning",
+			slug: byDefault, want: "4:warning 4:warning 4:warning 4:warning",
 			text: "set each of these to 1: config.storage.replication.factor, status.storage.replication.factor"},
 		{name: "no offsets wanted", file: noRefresh + recordsOnly, slug: "refresh-disabled", want: "5:info"},
 		{name: "another flow wants them", file: noRefresh + recordsOnly + "b->a.enabled = true",

@@ -21,7 +21,7 @@ func TestDeliberateSettingsAreNoMistakes(t *testing.T) {
 		{name: "only records, once", file: recordsOnly, slug: "group-offset-sync-disabled"},
 		{name: "a default repeated", file: syncingFlow + "replication.factor = 2", slug: byDefault},
 		{name: "a default lowered", file: syncingFlow + "checkpoints.topic.replication.factor = 2", slug: byDefault,
-			want: "4:warning"},
+			want: "4:warning 4:warning"},
 	} {
 		c.run(t)
 	}

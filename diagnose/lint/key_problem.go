@@ -194,13 +194,14 @@ func (p ineffectiveKey) replacementKey() string {
 	return p.scope + strings.TrimPrefix(p.replacement, p.scope)
 }
 
-// definiteReplacement returns the one key that can replace the written one, or "" if the user has to choose.
+// definiteReplacement returns the one key that can replace the written one, or "" if the user has to choose or to move it.
 func (p ineffectiveKey) definiteReplacement() string {
 	name, key := cmp.Or(p.similar, p.name), p.replacementKey()
 	if strings.HasSuffix(key, orForAllFlows(name)) {
 		return name // without a prefix, it applies to all flows
 	}
-	if strings.Contains(key, " ") || strings.HasPrefix(key, "SOURCE->TARGET.") {
+	isInOtherSection := slices.Contains([]keyFault{setByOperator, setFromConnectorVersion, replacedByField}, p.fault)
+	if isInOtherSection || strings.Contains(key, " ") || strings.HasPrefix(key, "SOURCE->TARGET.") {
 		return ""
 	}
 	return key
@@ -213,6 +214,7 @@ func (p ineffectiveKey) replacementFix() []remedy {
 		return p.setup.textOnlyFix("Use %s instead of %s.", meant, written)
 	}
 	fix := p.setup.plainFix(rename, "Use %s instead of %s.", meant, written)
+	fix[0].isUncertain, fix[0].isInEffect = p.similar != "" && !p.canRename, p.fault == misspeltKeyInEffect
 	alsoSet := func(key, value string) {
 		c := newLine(p.at.file, key, value)
 		c.place = "in the same place"

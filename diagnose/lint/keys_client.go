@@ -200,7 +200,7 @@ func classifyClientKey(key string, client clientKind, prefix string, at keyConte
 	case facts.similar == "transactional.id": // correcting it would break the producer
 		return untypedKey(key).with(misspeltTransactionalID, facts)
 	case facts.similar != "":
-		facts.replacement = at.prefix + prefix + facts.similar
+		facts.replacement, facts.canRename = at.prefix+prefix+facts.similar, isUnambiguous(key, facts.similar, clientNames())
 		return untypedKey(key).with(misspeltClientKey, facts)
 	case at.plugins.mayRead(key):
 		return untypedKey(key).with(clientKeyOfCustomClass, facts)

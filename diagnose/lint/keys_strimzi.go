@@ -100,7 +100,7 @@ func checkPatternFields(s *setup, mirror *confdoc.Node, path string) (found prob
 		}
 		found = append(found, checkPatternField(s, old, path, key)...)
 		verdict := untypedKey(oldName).with(renamedField, keyFacts{similar: name, replacement: path + name, canRename: true})
-		found = append(found, verdict.problems(writtenValue{setup: s, at: s.fieldLocation(old, path+oldName)})...)
+		found = append(found, verdict.problems(writtenValue{setup: s, at: s.fieldLocation(old, path+oldName), raw: old.Value.ScalarText()})...)
 	}
 	return found
 }
@@ -123,6 +123,10 @@ func checkClusterConfig(s *setup, cluster *confdoc.Node, path string, isOfWorker
 		at := s.fieldLocation(&f, path+"config."+f.Key)
 		if loader.FindPlaceholder(f.Key) != "" {
 			found = append(found, placeholder{at: at})
+			continue
+		}
+		if s.rejectsAsNull(f.Value) {
+			found = append(found, nullSetting{s, at, f.Key})
 			continue
 		}
 		verdict := classifyClusterConfigKey(s, f, isOfWorker)

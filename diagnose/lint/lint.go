@@ -119,6 +119,7 @@ var flowRules = []func(*flow) problems{
 	whenRunning(findOutrankedSettings),
 	whenRunning(findSettingsMissingOnWorker),
 	whenRunning(findClientConflicts),
+	whenRunning(findUnsecuredRedirections),
 	whenRunning(findLateHeartbeat),
 	whenRunning(findUnmetExpectations),
 	whenRunning(findIncompleteExactlyOnce),
@@ -141,6 +142,7 @@ var setupRules = []func(*setup) problems{
 	findTranslationBugs,
 	findConfigProvidersBug,
 	findUnusableActiveSide,
+	findPodsWithoutREST,
 }
 
 // fileSetRules compare flows with each other, which may be in different files.

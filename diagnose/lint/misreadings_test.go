@@ -51,7 +51,7 @@ func TestAdviceFitsTheRestOfTheFile(t *testing.T) {
 	twoBrokers := strings.Replace(oneFlow, "b:9092", "b:9092, b2:9092", 1)
 	for _, c := range []slugCase{
 		{name: "factor on the source", file: oneFlow + "offset-syncs.topic.replication.factor = 1", slug: factor},
-		{name: "two brokers", file: twoBrokers + "replication.factor = 1", slug: factor, want: "4:warning 4:warning",
+		{name: "two brokers", file: twoBrokers + "replication.factor = 1", slug: factor, want: "4:warning 4:warning 4:warning",
 			text: "checkpoints.topic.replication.factor = 2"},
 		{name: "neither flow syncs", file: oneFlow + "b->a.enabled = true", slug: "group-offset-sync-disabled", want: "4:error"},
 		{name: "consumer of the target", file: connectorJSON("MirrorSourceConnector", `"target.cluster.fetch.min.bytes": "9"`),

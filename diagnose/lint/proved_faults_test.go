@@ -119,7 +119,7 @@ func TestRouterThatRenamesNoListedTopic(t *testing.T) {
 
 func TestFactorsOfTargetSayNothingAboutRemoteSource(t *testing.T) {
 	const low = "replication.factor = 1\ncheckpoints.topic.replication.factor = 1\noffset.storage.replication.factor = 1\n" +
-		"config.storage.replication.factor = 1\nstatus.storage.replication.factor = 1\n"
+		"config.storage.replication.factor = 1\nstatus.storage.replication.factor = 1\nheartbeats.topic.replication.factor = 1\n"
 	remote := strings.Replace(oneFlow, "a:9092", "192.0.2.7:9092", 1) + low
 	for _, c := range []slugCase{
 		{name: "remote", file: remote, want: "4:info", text: "How many brokers does a have? With 3 or more, change nothing."},

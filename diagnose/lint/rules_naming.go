@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -19,6 +20,7 @@ func findNamingMistakes(f *flow) (found problems) {
 				checkAliasSetting(f, component, mm2.KeySourceAlias, f.Source),
 				checkAliasSetting(f, component, mm2.KeyTargetAlias, f.Target),
 				checkSeparator(f, component),
+				checkNameParts(f, component),
 				checkPolicyClass(f, component))
 		}
 	}
@@ -60,6 +62,48 @@ func checkSeparator(f *flow, component conf.Component) problems {
 		return problems{separatorInAlias{separator: separator, value: value, hasReverse: len(f.reverseFlows()) > 0}}
 	}
 	return nil
+}
+
+var illegalInTopicName = lazy.MustCompile(`[^a-zA-Z0-9._-]`)
+
+// checkNameParts reports an alias or separator that Kafka's own policies put into a topic's name, where brokers reject it.
+func checkNameParts(f *flow, component conf.Component) (found problems) {
+	class, _ := f.StringSetting(component, mm2.KeyPolicyClass)
+	isPrefixing := class == mm2.DefaultPolicyClass
+	isInName := map[string]bool{
+		mm2.KeySourceAlias: isPrefixing || component == conf.CheckpointConnector || f.hasSyncsOnTarget(),
+		mm2.KeyTargetAlias: !f.hasSyncsOnTarget(),
+		mm2.KeySeparator:   isPrefixing,
+	}
+	for _, key := range []string{mm2.KeySourceAlias, mm2.KeyTargetAlias, mm2.KeySeparator} {
+		value, part := f.stringSetting(component, key)
+		if (isPrefixing || class == mm2.IdentityPolicyClass) && isInName[key] && part.isValid && illegalInTopicName.MatchString(value) {
+			found = append(found, illegalNamePart{part, value})
+		}
+	}
+	return found
+}
+
+type illegalNamePart struct {
+	part  setting
+	value string
+}
+
+func (p illegalNamePart) describe() draft {
+	noun := "alias"
+	if p.part.key == mm2.KeySeparator {
+		noun = "separator"
+	}
+	return draft{
+		slug:     slugs.MalformedValue,
+		severity: finding.Error,
+		at:       p.part.location(),
+		flow:     p.part.flow.Name(),
+		cause: fmt.Sprintf("The %s %q becomes a part of topic names, which cannot contain %q.",
+			noun, printable(p.value), illegalInTopicName.FindString(p.value)),
+		consequence: "Those topics cannot be created.",
+		fixes:       p.part.flow.setup.textOnlyFix("Choose another %s, with only ASCII letters, digits, _ and -, and use it everywhere.", noun),
+	}
 }
 
 func checkPolicyClass(f *flow, component conf.Component) problems {

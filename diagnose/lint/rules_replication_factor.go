@@ -229,7 +229,7 @@ func (r replicationFactor) isOfEmittedHeartbeats() bool {
 }
 
 func (r replicationFactor) exceedsExplicitFactors() bool {
-	matters := r.role == translationTopic || r.role == dataTopic
+	matters := r.role == translationTopic || r.role == dataTopic || r.isOfEmittedHeartbeats()
 	return matters && r.highestInFlow > 0 && r.replicas > max(r.highestInFlow, r.addresses)
 }
 
@@ -315,8 +315,13 @@ type highDefaultFactor struct {
 }
 
 func (p highDefaultFactor) describe() draft {
-	fixes := p.addFix(fmt.Sprint(max(p.highestInFlow, p.addresses)))
-	fixes[0].text += onlyIfFewerBrokers(p.cluster, p.replicas)
+	s, replicas := p.flow.setup, max(p.highestInFlow, p.addresses)
+	fixes := p.addFix(fmt.Sprint(replicas))
+	isSourceSmall := s.countAddresses(p.flow.Source) <= replicas && !s.isConfluentCloud(p.flow.Source)
+	if p.key == keyHeartbeatsFactor && s.mode == mm2.ModeDedicated && isSourceSmall {
+		fixes = s.addLineFix(p.key, fmt.Sprint(replicas)) // the opposite direction emits heartbeats too, even if that flow is disabled
+	}
+	fixes[0].text = sentence(fixes[0].text) + onlyIfFewerBrokers(p.cluster, p.replicas)
 	d := draft{
 		slug:     slugs.ReplicationFactorDefault,
 		severity: finding.Warning,

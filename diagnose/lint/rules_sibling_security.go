@@ -102,19 +102,28 @@ func (c connection) clientSettings(key string) (found []conf.EffectiveSetting) {
 	return found
 }
 
+// securitySettings returns the sorted names of the security settings under source.cluster. or target.cluster.
+func (c connection) securitySettings() (names []string) {
+	for _, e := range c.flow.ExplicitSettings(c.component) {
+		if name, isOfSide := strings.CutPrefix(e.Key, c.side+"cluster."); isOfSide && hasAnyPrefix(name, loginSettings...) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 func (c connection) givesClients(key string) bool { return len(c.clientSettings(key)) > 0 }
 
 func (p unsharedSecurity) describe() draft {
 	c, prefix := p.lacking, p.lacking.side+"cluster."
 	protocol := p.sibling.clusterSetting("security.protocol")
 	var keys []string
-	for _, e := range c.flow.ExplicitSettings(p.sibling.component) {
-		name, isOfSide := strings.CutPrefix(e.Key, prefix)
-		if isOfSide && hasAnyPrefix(name, "security.", "sasl.", "ssl.") && c.clusterSetting(name).IsDefault() {
-			keys = append(keys, printable(e.Key))
+	for _, name := range p.sibling.securitySettings() {
+		if c.clusterSetting(name).IsDefault() {
+			keys = append(keys, printable(prefix+name))
 		}
 	}
-	slices.Sort(keys)
 	d := draft{
 		slug:             slugs.CredentialsMissing,
 		severity:         finding.Error,

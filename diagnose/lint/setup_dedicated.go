@@ -53,6 +53,9 @@ func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	if wasRejected := len(s.props.Entries) == 0 && len(found) > 0; wasRejected {
 		return found
 	}
+	if e, _ := s.props.Lookup("clusters"); isUnresolved(e.Value) || all.templateOf(s.file).AliasPlaceholders[strings.TrimSpace(e.Value)] != "" {
+		found = append(found, unread{Reason: loader.VariableClusters, At: loader.Position{File: s.file, Line: e.Line, Column: e.Column}})
+	}
 	found = append(found, checkEntries(s)...)
 	markIntendedFlows(s)
 	return found
@@ -67,7 +70,7 @@ func newDedicatedFlow(s *setup, resolved *conf.Flow) *flow {
 }
 
 // hasMalformedClusters reports whether the value of "clusters" yields no usable aliases. No flow is checked then, so it
-// may only be true where the checks of values report the reason.
+// may only be true where a finding gives the reason.
 func hasMalformedClusters(p *confdoc.Properties) bool {
 	value := p.Value("clusters")
 	return isUnresolved(value) || strings.HasPrefix(value, "=") || correctedAliases(p, value) != ""

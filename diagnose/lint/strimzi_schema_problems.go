@@ -210,5 +210,7 @@ func (p unknownField) location() location { return p.setup.fieldLocation(&p.fiel
 
 func (p unknownField) renameFix(name string, isCertain bool) []remedy {
 	rename := change{kind: renameKey, at: p.location(), key: p.path + name, value: p.field.Value.ScalarText(), isCertain: isCertain}
-	return p.setup.plainFix(rename, "Use %s instead of %s.", name, p.field.Key)
+	fix := p.setup.plainFix(rename, "Use %s instead of %s.", name, p.field.Key)
+	fix[0].isUncertain = !isCertain
+	return fix
 }

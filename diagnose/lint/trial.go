@@ -1,9 +1,7 @@
 package lint
 
 import (
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -52,7 +50,11 @@ func (t *trial) fixOf(r remedy) finding.Fix {
 	if result.isIncomplete || r.isUntried {
 		fix.AddCaution("There are too many findings to check what this fix does to a running flow.")
 	}
-	fix.Trial = finding.FixTrial{IsHarmless: result.isHarmless && !r.needsReview, SideEffects: warnOfChanges(otherFrom4, otherBefore4)}
+	fix.Trial = finding.FixTrial{
+		IsHarmless:  result.isHarmless && !r.needsReview,
+		IsDefinite:  r.isDefinite(),
+		SideEffects: warnOfChanges(otherFrom4, otherBefore4),
+	}
 	if r.isGuess {
 		fix.AddCaution(fix.Trial.SideEffects)
 	}
@@ -72,12 +74,12 @@ func (t *trial) try(r remedy) trialResult {
 	result := trialResult{isHarmless: true}
 	var changes []change
 	for _, c := range r.changes {
-		switch {
-		case c.kind == removeRepeat:
-		case c.mayChangeBehavior(r.mode):
+		if c.kind == removeRepeat {
+			continue
+		}
+		result.isHarmless = result.isHarmless && (r.isInEffect || !c.isRisky(r.mode))
+		if c.isFieldOfResource(r.mode) || c.decidesBehavior() {
 			changes = append(changes, c)
-		default:
-			result.isHarmless = result.isHarmless && c.isTuning()
 		}
 	}
 	if len(changes) == 0 {
@@ -92,9 +94,8 @@ func (t *trial) try(r remedy) trialResult {
 	}
 	for i, release := range releasesToTry(x.version) {
 		before, after := x.originalBehavior(release), x.behaviorAfter(changes, release)
-		isUnaccounted := func(c change) bool { return !c.isTuning() && !after.compared[c.at.withKey("")] }
-		isSame := maps.Equal(before.values, after.values)
-		result.isHarmless = result.isHarmless && isSame && !slices.ContainsFunc(changes, isUnaccounted)
+		isUnaccounted := func(c change) bool { return !r.isInEffect && c.decidesBehavior() && !after.compared[c.at.withKey("")] }
+		result.isHarmless = result.isHarmless && before.changesHarmlesslyTo(after) && !slices.ContainsFunc(changes, isUnaccounted)
 		if result.before4 = before.changesTo(after); i == 0 {
 			result.from4 = result.before4
 		}
@@ -111,10 +112,9 @@ func releasesToTry(v mm2.Version) []mm2.Version {
 	return []mm2.Version{v}
 }
 
-// mayChangeBehavior is false if neither the old nor the new key is one that a behavior depends on.
-func (c change) mayChangeBehavior(mode mm2.DeploymentMode) bool {
-	isFieldOfResource := mode == mm2.ModeStrimzi && c.kind != addKey && !strings.Contains(c.at.key, ".config.")
-	return isFieldOfResource || decidesBehavior(c.key) || c.kind != addKey && decidesBehavior(c.at.key)
+// decidesBehavior is false if neither the old nor the new key is one that a behavior depends on.
+func (c change) decidesBehavior() bool {
+	return decidesBehavior(c.key) || c.kind != addKey && decidesBehavior(c.at.key)
 }
 
 func decidesBehavior(written string) bool {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
@@ -119,17 +120,17 @@ func (d draft) reverses(earlier []change) bool {
 	return slices.ContainsFunc(d.advisedChanges(), func(c change) bool { return slices.ContainsFunc(earlier, c.reverses) })
 }
 
-// IsSafeEdit reports whether an edited file keeps its flows as they are, and has no new error. No edit of a script's connectors is
-// safe, because their positions are those of an extract.
+// IsSafeEdit reports whether an edited file keeps its flows as they are, and has no new error or unknown key. No edit of a script's
+// connectors is safe, because their positions are those of an extract.
 func IsSafeEdit(original loader.File, edited []byte, o Options) bool {
 	if !changesOnlyQuotableLines(original, edited) || !keepsFlows(original, edited, o) {
 		return false
 	}
 	before := parseFiles([]loader.File{original}, o).runRules().drafts
 	after := parseFiles([]loader.File{{Name: original.Name, Bytes: edited}}, o).runRules().drafts
-	isNoError := func(d draft) bool { return d.severity != finding.Error }
+	isTolerable := func(d draft) bool { return d.severity != finding.Error && d.slug != slugs.UnknownKey }
 	bySlug := func(d draft) findingKey { return findingKey{slug: d.slug} } // edits move lines and rename keys
-	_, added := withoutPairs(before, slices.DeleteFunc(after, isNoError), bySlug)
+	_, added := withoutPairs(before, slices.DeleteFunc(after, isTolerable), bySlug)
 	return len(added) == 0
 }
 

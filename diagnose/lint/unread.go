@@ -26,6 +26,9 @@ func (p unread) describe() draft {
 	case loader.VariableClass:
 		cause = "This connector has the settings of MirrorMaker 2, but its class is a variable."
 		fix = "Write out the class, or fill in the variable and check the result instead."
+	case loader.VariableClusters:
+		cause = "The aliases in clusters are filled in later, so no flow can be checked."
+		fix = "Write out the aliases, or fill in the variable and check the result instead."
 	case loader.InvalidScript:
 		cause = "The script has a MirrorMaker 2 configuration, but cannot be parsed as bash."
 		fix = "Save it as UTF-8 with LF line ends and correct what bash -n reports, or move the configuration to a file of its own."

@@ -22,6 +22,7 @@ const (
 	notANumber
 	notAllowed
 	noLongerAllowed
+	allowedLater
 	badReplicationFactor
 	negativeOffsetLag
 	noCheckpointInterval

@@ -26,6 +26,7 @@ type valueFacts struct {
 	expected   string      // what the setting accepts, such as "an integer"
 	reason     string      // why a parser rejects the value
 	since      mm2.Version // the first release that rejects the value
+	before     mm2.Version // the first release that accepts it again
 	// isOnlyPossible lowers an error to a warning, because the value may work, for example on an older release.
 	isOnlyPossible bool
 }
@@ -41,7 +42,7 @@ func (v value) correctable(fault valueFault, correction string) problems {
 
 func invalidValueIn(found problems) (invalidValue, bool) {
 	for _, p := range found {
-		if invalid, ok := p.(invalidValue); ok {
+		if invalid, ok := p.(invalidValue); ok && invalid.fault != allowedLater { // current releases run with that value
 			return invalid, true
 		}
 	}
@@ -91,7 +92,10 @@ func (p invalidValue) faultToFix() invalidValue {
 
 func (p invalidValue) fixes() []remedy {
 	if p.correction != nil {
-		return p.setup.changeValueFix(p.at, *p.correction)
+		fix := p.setup.changeValueFix(p.at, *p.correction)
+		fix[0].isUncertain = p.isCorrectionGuessed()
+		fix[0].changes[0].isCertain = !fix[0].isUncertain
+		return fix
 	}
 	if wording := valueWordings[p.fault]; wording.removesKey {
 		return p.setup.fixBy(removal(p.at), "%s", p.fillIn(wording.advice))
@@ -102,11 +106,26 @@ func (p invalidValue) fixes() []remedy {
 	return nil
 }
 
+// isCorrectionGuessed is false if the correction is the written value in another form.
+func (p invalidValue) isCorrectionGuessed() bool {
+	switch p.fault {
+	case secondSeparator, commentInValue, quotedValue, quotedPattern, notAllowed, allowedLater, emptyElement, repeatedElement:
+		return false
+	case notABoolean: // every unknown word is taken for true
+		return *p.correction == "true"
+	}
+	return true
+}
+
 // fillIn replaces the names in braces, such as {value}, in a text of valueWordings with this problem's facts.
 func (p invalidValue) fillIn(text string) string {
 	correction := ""
 	if p.correction != nil {
 		correction = *p.correction
+	}
+	releases := "before " + shortVersion(p.before)
+	if !p.since.IsZero() {
+		releases = "from " + shortVersion(p.since) + " and " + releases
 	}
 	return strings.NewReplacer(
 		"{key}", p.at.key,
@@ -126,6 +145,8 @@ func (p invalidValue) fillIn(text string) string {
 		"{expected}", p.expected,
 		"{reason}", p.reason,
 		"{since}", shortVersion(p.since),
+		"{before}", shortVersion(p.before),
+		"{releases}", releases,
 		"{version}", p.setup.version.String(),
 		"{recommended}", mm2.RecommendedRelease.String(),
 	).Replace(text)

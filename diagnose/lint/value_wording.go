@@ -94,6 +94,13 @@ var valueWordings = map[valueFault]valueWording{
 			"worker that reads this setting does not start.",
 		advice: "Use {expected}.",
 	},
+	allowedLater: {
+		slug:     slugs.MalformedValue,
+		severity: finding.Warning,
+		cause: `In the releases {releases}, {name} cannot be "{value}". The client, connector or worker that reads this ` +
+			"setting does not start there.",
+		advice: "Pass your release with --mm2-version. Before {before}, use {expected}.",
+	},
 	badReplicationFactor: {
 		slug:     slugs.MalformedValue,
 		severity: finding.Error,

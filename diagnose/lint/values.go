@@ -76,6 +76,9 @@ func (v value) checkType() problems {
 	if v.text == "" && v.mustNotBeEmpty() {
 		return v.invalid(emptyValue, valueFacts{})
 	}
+	if v.text == "" && v.name == "group.id" && v.setup.version.IsZero() {
+		return v.invalid(noLongerAllowed, valueFacts{since: mm2.V(4, 0, 0), expected: "a name"})
+	}
 	if v.text == "" && typeDescriptions[v.typ] != "" {
 		return v.invalid(emptyTypedValue, valueFacts{expected: typeDescriptions[v.typ]})
 	}
@@ -150,8 +153,8 @@ func (v value) constraints() []conf.ValueConstraint {
 	return conf.ValueConstraints(v.name, v.setup.version)
 }
 
-// checkConstraints reports a value that Kafka's validators reject. If the release is unknown and only newer ones reject
-// it, that is a warning. If only older ones do, it is not reported.
+// checkConstraints reports a value that Kafka's validators reject. If the release is unknown and only some reject it,
+// that is a warning.
 func (v value) checkConstraints(accepts func(conf.ValueConstraint) bool, facts valueFacts) problems {
 	all := v.constraints()
 	rejecting := slices.DeleteFunc(slices.Clone(all), accepts)
@@ -162,10 +165,10 @@ func (v value) checkConstraints(accepts func(conf.ValueConstraint) bool, facts v
 		return v.invalid(notAllowed, facts)
 	}
 	newest := rejecting[len(rejecting)-1]
-	if isAcceptedAgain := !newest.Before.IsZero(); isAcceptedAgain {
-		return nil
+	facts.since, facts.before = newest.Since, newest.Before
+	if !newest.Before.IsZero() {
+		return v.invalid(allowedLater, facts)
 	}
-	facts.since = newest.Since
 	return v.invalid(noLongerAllowed, facts)
 }
 

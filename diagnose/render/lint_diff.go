@@ -2,11 +2,10 @@ package render
 
 import (
 	"bytes"
-	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
@@ -67,7 +66,7 @@ func (d *differ) changesOfFix(f *finding.Finding) (changes []lineChange) {
 	}
 	edits := f.Fixes[0].Edits
 	if len(edits) == 0 {
-		edits = editsOfSteps(at, f.Fixes[0].Steps)
+		edits = fix.NewEditor(fix.File{Name: at.File, Bytes: at.file.Text}).EditsOf(f)
 	}
 	for _, edit := range edits {
 		c, ok := changeOfEdit(at, edit)
@@ -86,7 +85,7 @@ func changeOfEdit(at location, edit confdoc.Edit) (c lineChange, ok bool) {
 		return c, false
 	}
 	after := edit.Text
-	if isAddition := edit.Start == len(text) && strings.HasPrefix(after, "\n"); !isAddition {
+	if isAddition := edit.Start == len(text) && strings.HasSuffix(after, "\n"); !isAddition {
 		start := bytes.LastIndexAny(text[:edit.Start], "\r\n") + 1
 		replaced := bytes.TrimRight(text[edit.Start:edit.End], "\r\n")
 		at.Line = len(confdoc.SplitLines(append(text[:start:start], ' ')))
@@ -105,88 +104,4 @@ func changeOfEdit(at location, edit confdoc.Edit) (c lineChange, ok bool) {
 	}
 	isVisible := !slices.Equal(c.new, []string{c.old})
 	return c, isVisible && len(c.old)+len(after) <= longLine && !finding.ContainsSecret(after)
-}
-
-// editsOfSteps returns the edits that the steps describe, or nil if one of them has no certain place in the finding's file.
-func editsOfSteps(at location, steps []finding.FixStep) (all []confdoc.Edit) {
-	if confdoc.IsTerraform(at.file.Text) {
-		return nil
-	}
-	editsOfStep := fieldEdits
-	if confdoc.DetectFormat(at.file.Text) == confdoc.FormatProperties {
-		editsOfStep = propertyEdits
-	}
-	for _, step := range steps {
-		edits, err := editsOfStep(at, step)
-		if step.File != at.File || err != nil || len(edits) == 0 {
-			return nil
-		}
-		all = append(all, edits...)
-	}
-	return all
-}
-
-func propertyEdits(at location, step finding.FixStep) (all []confdoc.Edit, err error) {
-	text := at.file.Text
-	properties, _ := confdoc.ParseProperties(at.File, text)
-	// The parser may see other settings than the finding did, as in a template.
-	if !slices.ContainsFunc(properties.Entries, func(e confdoc.PropertyEntry) bool { return e.Line == at.Line && !strings.Contains(e.Key, "{") }) {
-		return nil, nil
-	}
-	if own, isSet := properties.Lookup(at.Key); step.NewKey != "" || step.Remove != "" {
-		switch {
-		case !isSet || own.Line != at.Line || cmp.Or(step.Remove, at.Key) != at.Key:
-			return nil, nil
-		case step.NewKey != "":
-			return confdoc.EditsToRenameProperty(at.File, text, at.Line, step.NewKey)
-		}
-		return confdoc.EditsToRemoveProperty(at.File, text, at.Line)
-	}
-	if bytes.HasSuffix(bytes.TrimRight(text, "\r\n"), []byte(`\`)) { // an added line would continue the last one
-		return nil, nil
-	}
-	for _, setting := range step.Properties {
-		value := fmt.Sprint(setting.Value)
-		edits := []confdoc.Edit{{File: at.File, Start: len(text), End: len(text), Text: "\n" + setting.Name + " = " + confdoc.EscapePropertyValue(value)}}
-		if _, isSet := properties.Lookup(setting.Name); isSet {
-			edits, err = confdoc.EditsToSetProperty(at.File, text, setting.Name, value)
-		}
-		if len(edits) == 0 || strings.Contains(setting.Name, "{") {
-			return nil, err
-		}
-		all = append(all, edits...)
-	}
-	return all, nil
-}
-
-// fieldEdits changes the finding's own field in JSON or YAML. A new field needs words that say where it belongs.
-func fieldEdits(at location, step finding.FixStep) (edits []confdoc.Edit, err error) {
-	text := at.file.Text
-	docs, err := confdoc.ParseJSONOrYAML(at.File, text)
-	if err != nil {
-		return nil, err
-	}
-	for i, doc := range docs {
-		doc.Root.Walk(func(path []string, field confdoc.Field) {
-			enclosing, isOwn := strings.CutSuffix(at.Key, field.Key)
-			switch {
-			case !isOwn || field.Line != at.Line || field.Column != at.Column || field.Duplicate || edits != nil:
-			case step.NewKey != "":
-				edits, err = confdoc.EditsToRenameField(at.File, text, i, path, strings.TrimPrefix(step.NewKey, enclosing))
-			case len(step.Properties) == 1 && step.Properties[0].Name == at.Key:
-				edits, err = valueEdits(at, i, path, field.Value, fmt.Sprint(step.Properties[0].Value))
-			}
-		})
-	}
-	return edits, err
-}
-
-// valueEdits keeps a number or a boolean unquoted, which the schema of a resource may require.
-func valueEdits(at location, doc int, path []string, old *confdoc.Node, value string) ([]confdoc.Edit, error) {
-	edits, err := confdoc.EditsToSetField(at.File, at.file.Text, doc, path, value)
-	isNumber, isBoolean := value != "" && strings.Trim(value, "-0123456789") == "", value == "true" || value == "false"
-	if len(edits) == 1 && (isNumber && old.IsKind(confdoc.NumberNode) || isBoolean && old.IsKind(confdoc.BoolNode)) {
-		edits[0].Text = value
-	}
-	return edits, err
 }

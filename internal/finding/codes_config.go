@@ -138,7 +138,7 @@ var configCodes = []CodeInfo{
 	{
 		Code:     codes.RefreshDisabled,
 		Slug:     slugs.RefreshDisabled,
-		Slugs:    []Slug{slugs.IntervalsDisagree},
+		Slugs:    []Slug{slugs.IntervalsDisagree, slugs.NodesCannotCommunicate},
 		Severity: Warning,
 		Stage:    StageNone,
 		Title:    "Topic or group discovery is off, or slower than it appears",

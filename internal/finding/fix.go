@@ -45,8 +45,10 @@ func (f *Fix) IsSameAs(other *Fix) bool {
 
 // FixTrial is the result of applying a fix to the model of a configuration. It is zero if the fix was not tried.
 type FixTrial struct {
-	// IsHarmless is true if the fix is known to change nothing but tuning.
+	// IsHarmless is true if the fix can neither lose data nor make MirrorMaker 2 write more.
 	IsHarmless bool
+	// IsDefinite is true if the steps are the whole advice, with no condition, alternative or guess.
+	IsDefinite bool
 	// SideEffects warns of changes to what runs and what is replicated. Most fixes are meant to make such changes, but
 	// nobody expects them from a corrected spelling.
 	SideEffects string

@@ -1,37 +1,18 @@
 package finding
 
-// LintRule says how check --fix, the text of a report and diagnose treat the findings of one lint slug.
+// LintRule says how the text of a report and diagnose treat the findings of one lint slug.
 type LintRule struct {
-	PropertiesEdit, JSONOrYAMLEdit AutoEdit
-	Traits                         LintTraits
+	Traits LintTraits
 	// MayCause lists the problems on the running clusters that diagnose attributes to the finding. It is for a rule
 	// over several settings: diagnose already knows what a wrong value of a single setting can cause.
 	MayCause []Code
 }
 
-// LintRuleOf returns the row of a lint slug. Any other slug has no edits, traits or effects.
+// LintRuleOf returns the row of a lint slug. Any other slug has no traits or effects.
 func LintRuleOf(slug Slug) LintRule { return lintRules[slug] }
 
 // Has reports whether the rule has the trait.
 func (r LintRule) Has(trait LintTraits) bool { return r.Traits&trait != 0 }
-
-// AutoEdit is the edit that check --fix makes. A fix is automatic only if the file shows beyond doubt what was intended
-// and the setting cannot work without it. Choosing a number, enabling an unset feature and choosing between two values
-// for one key are left to the user.
-//
-// The edit is made only if diagnose/lint/trial.go finds it harmless: the key must be in tuningMinimums, or be one that
-// decides behaviour and keep its effective value. A renamed key must also be marked as certain by its rule.
-type AutoEdit int
-
-const (
-	NoEdit          AutoEdit = iota
-	RenameKey                // to the suggested key
-	Unquote                  // sets the suggested value, if only quotes differ
-	CorrectCase              // sets the suggested value, if only letter case differs
-	MoveComment              // from behind the value to a line of its own
-	RemoveDuplicate          // removes an earlier line with the same key and value
-	TrimSpace                // sets the suggested value, if only the whitespace around it differs
-)
 
 // LintTraits is a bit set. Go through all of its constants for a new slug.
 type LintTraits uint
@@ -58,6 +39,8 @@ const (
 	SuspectAsWarning
 	// OnlyOffsets marks a rule that concerns group offsets and never records. A flow that is declared for records has no such finding.
 	OnlyOffsets
+	// Correction marks a slip in writing a line. Nobody expects its fix to change a flow, so the advice warns if it does.
+	Correction
 
 	noTraits LintTraits = 0
 )

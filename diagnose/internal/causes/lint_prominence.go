@@ -86,5 +86,7 @@ func (l *lintFinding) disablesAJob() bool {
 
 // IsUnintendedSetting reports whether a finding is about a setting that does not do what its author wanted, unseen by any offset.
 func IsUnintendedSetting(f *finding.Finding) bool {
-	return isKeyIgnored(f) || f.Slug == slugs.StrimziUnknownField || isAboutHeaders(f)
+	// The connectors of a resource that the operator rejects go on with their earlier settings.
+	isRejectedByOperator := f.Slug == slugs.MalformedValue && strings.HasPrefix(f.Subject.Key, "spec.")
+	return isKeyIgnored(f) || f.Slug == slugs.StrimziUnknownField || f.Slug == slugs.MalformedLine || isRejectedByOperator || isAboutHeaders(f)
 }

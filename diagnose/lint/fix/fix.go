@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 type File struct {
@@ -80,18 +81,16 @@ func DropEdits(remaining []finding.Finding) {
 	}
 }
 
-var editDescriptions = map[finding.AutoEdit]string{
-	finding.Unquote:         "removed the quotes",
-	finding.CorrectCase:     "corrected the letter case of the value",
-	finding.MoveComment:     "moved the comment to a line of its own",
-	finding.RemoveDuplicate: "removed an earlier line with the same value",
-	finding.TrimSpace:       "removed the whitespace after the value",
+var editDescriptions = map[finding.Slug]string{
+	slugs.QuotedValue:        "removed the quotes",
+	slugs.CommentAfterValue:  "took the comment out of the value",
+	slugs.DuplicateKey:       "removed an earlier line with the same value",
+	slugs.TrailingWhitespace: "removed the whitespace after the value",
 }
 
 // DescribeEdit says what was changed for a fixed finding. It names no value, which may be a secret.
 func DescribeEdit(f *finding.Finding) string {
-	rule := finding.LintRuleOf(f.Slug)
-	what := cmp.Or(editDescriptions[rule.PropertiesEdit], editDescriptions[rule.JSONOrYAMLEdit], "corrected")
+	what := cmp.Or(editDescriptions[f.Slug], "corrected")
 	if name, isRenamed := suggestedKey(f); isRenamed {
 		what = "renamed to " + name
 	}

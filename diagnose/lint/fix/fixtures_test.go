@@ -54,7 +54,7 @@ func effectiveSettings(b []byte, name string) map[string]string {
 func keysOf(f *finding.Finding) []string {
 	all := []string{f.Subject.Key}
 	if len(f.Fixes) > 0 && len(f.Fixes[0].Steps) > 0 {
-		all = append(all, f.Fixes[0].Steps[0].Rename)
+		all = append(all, f.Fixes[0].Steps[0].NewKey)
 	}
 	return all
 }
@@ -145,7 +145,7 @@ func TestFixesOnAllLintFixtures(t *testing.T) {
 	}
 	// The other files would change which flows run, or which groups or ACLs are synced.
 	want := map[string]int{
-		"comment-after-value": 1, "trailing-whitespace": 1, "removed-key": 0, "wrong-prefix": 0, "quoted-value": 0,
+		"comment-after-value": 1, "trailing-whitespace": 1, "removed-key": 0, "wrong-prefix": 1, "quoted-value": 0,
 	}
 	for slug, n := range want {
 		if made[slug] != n {

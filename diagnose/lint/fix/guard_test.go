@@ -46,7 +46,7 @@ func TestFixThatChangesFlowIsOnlyAdvised(t *testing.T) {
 		{running, "a->b.topics.include = x", "which topics are replicated"},
 		{running, "topics = x # why", "which topics are replicated"},
 		{running, "b.topics = x", "which topics are replicated"},
-		{running, "b.sync.topic.acls.enabled = false", "which ACLs"},
+		{running, "b.sync.topic.configs.enabled = false", "which ACLs or topic settings"},
 		{running, "b->a.enabeld = true", "starts or stops a flow"},
 		{running, `b->a.enabled = "true"`, "starts or stops a flow"},
 		{template, "replication.policy.seperator = -", "can rename the target topics"},
@@ -93,6 +93,18 @@ func TestOnlyHarmlessFixesAreWritten(t *testing.T) {
 		{running, "refresh.topics.interval.second = 30", "refresh.topics.interval.seconds = 30"},
 		{running, `tasks.max = "4"`, "tasks.max = 4"},
 		{running, "sync.topic.acl.enabled = true", "sync.topic.acls.enabled = true"}, // the default
+		{running, "b.sync.topic.acls.enabled = false", "a->b.sync.topic.acls.enabled = false"},
+		{running, "emit.heartbeat.enabled = true", "emit.heartbeats.enabled = true"},
+		{running, "b.producer.compression.type = LZ4", "b.producer.compression.type = lz4"},
+		{running, `a.ssl.truststore.location = "/t"`, "a.ssl.truststore.location = /t"},
+		{running, "a.consumer.fetch.max.byte = 1000000", "a.consumer.fetch.max.bytes = 1000000"},
+		{running, "admin.timeout.ms == 9000", "admin.timeout.ms =9000"},
+		{running, "refresh.topics.interval.seconds = 60000", ""}, // that it is in milliseconds is a guess
+		{running, "add.source.alias.to.metrics = flase", ""},
+		{running, "offset.lag.max = 100000", ""},  // more offset syncs
+		{running, "b.sasl.mechanism = PLAIN", ""}, // SASL_SSL is a guess
+		{running, "b.producer.ack = 1", ""},
+		{running, "errors.tolerance = ALL", ""},
 	} {
 		r, err := ApplySafeFixes([]File{{"f", []byte(c.head + c.line + "\n")}}, lintBefore4)
 		got := strings.TrimPrefix(string(r.Files[0].Bytes), c.head)
@@ -119,7 +131,7 @@ func TestEditsThatHarmOnlyTogetherAreSeparated(t *testing.T) {
 
 // stateKey is deliberately independent of the guard's own list.
 var stateKey = regexp.MustCompile(`storage\.topic$|^group\.id$|alias$|topic\.location$|^replication\.policy\.|^name$|` +
-	`^(topics|groups)(\.exclude|\.blacklist)?$|^sync\..*\.enabled$`)
+	`^(topics|groups)(\.exclude|\.blacklist)?$|^sync\.(group\.offsets|topic\.configs)\.enabled$`)
 
 func stateOfRunningFlows(f File) map[string]string {
 	state := map[string]string{}

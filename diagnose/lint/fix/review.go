@@ -13,19 +13,10 @@ type Guard func(original File, edited []byte) bool
 
 // fileReview finds the edits for the fixes of one file.
 type fileReview struct {
-	File
-	guard      Guard
-	properties *confdoc.Properties // nil for JSON and YAML
-	spent      int                 // counts towards maxVerifyBytes
-	accepted   []*finding.Fix
-}
-
-func newFileReview(file File, guard Guard) *fileReview {
-	r := &fileReview{File: file, guard: guard}
-	if confdoc.DetectFormat(file.Bytes) == confdoc.FormatProperties {
-		r.properties, _ = confdoc.ParseProperties(file.Name, file.Bytes)
-	}
-	return r
+	Editor
+	guard    Guard
+	spent    int // counts towards maxVerifyBytes
+	accepted []*finding.Fix
 }
 
 // review attaches edits to the first fix of f if they are safe, or a warning if the fix changes a flow.
@@ -33,29 +24,27 @@ func newFileReview(file File, guard Guard) *fileReview {
 func (r *fileReview) review(f *finding.Finding, hasRivalRename bool) {
 	f.Fixes = slices.Clone(f.Fixes)
 	fix := &f.Fixes[0]
-	fix.AddCaution(fix.Trial.SideEffects)
-	if !fix.Trial.IsHarmless || len(r.accepted) == maxEdits || r.properties != nil && hasRivalRename {
+	if finding.LintRuleOf(f.Slug).Has(finding.Correction) {
+		fix.AddCaution(fix.Trial.SideEffects)
+	}
+	if !fix.Trial.IsHarmless || !fix.Trial.IsDefinite || len(r.accepted) == maxEdits {
 		return
 	}
-	if fix.Edits = r.editsFor(f); len(fix.Edits) > 0 {
+	if r.properties != nil && hasRivalRename || r.properties == nil && !r.mayParseAgain() {
+		return
+	}
+	if fix.Edits = r.EditsOf(f); len(fix.Edits) > 0 {
 		r.accepted = append(r.accepted, fix)
 	}
 }
 
-func (r *fileReview) editsFor(f *finding.Finding) []confdoc.Edit {
-	rule := finding.LintRuleOf(f.Slug)
-	if edit := propertiesEditors[rule.PropertiesEdit]; edit != nil && r.properties != nil {
-		return orNoEdits(edit(propertiesFile{r.properties, r.Bytes}, f))
-	}
-	edit := jsonOrYAMLEditors[rule.JSONOrYAMLEdit]
-	if r.spent += len(r.Bytes); edit == nil || r.properties != nil || r.spent > maxVerifyBytes {
-		return nil
-	}
-	return orNoEdits(edit(r.Bytes, f))
+func (r *fileReview) mayParseAgain() bool {
+	r.spent += len(r.Bytes)
+	return r.spent <= maxVerifyBytes
 }
 
-// reviewTogether keeps only the first edit if the accepted edits change a flow in combination. The others are reviewed
-// again when the edited file is linted.
+// reviewTogether keeps only the first harmless edit if the accepted edits change a flow in combination. The others are
+// reviewed again when the edited file is linted.
 func (r *fileReview) reviewTogether() {
 	if len(r.accepted) == 0 {
 		return
@@ -67,8 +56,11 @@ func (r *fileReview) reviewTogether() {
 	if edits, _ := confdoc.SelectNonOverlappingEdits(groups); r.keepsFlows(edits) {
 		return
 	}
+	kept := slices.IndexFunc(r.accepted, func(fix *finding.Fix) bool {
+		return (fix == r.accepted[0] || r.mayParseAgain()) && r.keepsFlows(fix.Edits)
+	})
 	for i, fix := range r.accepted {
-		if i > 0 || !r.keepsFlows(fix.Edits) {
+		if i != kept {
 			fix.Edits = nil
 		}
 	}
@@ -77,11 +69,4 @@ func (r *fileReview) reviewTogether() {
 func (r *fileReview) keepsFlows(edits []confdoc.Edit) bool {
 	edited, err := confdoc.ApplyEdits(r.Bytes, edits)
 	return err == nil && r.guard(r.File, edited)
-}
-
-func orNoEdits(edits []confdoc.Edit, err error) []confdoc.Edit {
-	if err != nil {
-		return nil
-	}
-	return edits
 }

@@ -25,12 +25,14 @@ func TestAttachSafeEdits(t *testing.T) {
 		{"quoted-value", "a = 'true'\na = 1\n", 1, "a", "true", ""},
 		{"duplicate-key", "a = 1\n# c\na = 1\n", 3, "a", "", "# c\na = 1\n"},
 		{"duplicate-key", "a = 1\na = 2\n", 2, "a", "", ""},
-		{"misspelt-key", "a = 1\n", 1, "a", "2", ""},
+		{"setting-outranked", "a = 1\n", 1, "a", "2", "a = 2\n"},
+		{"setting-outranked", "a = 1\r\nb = 1", 1, "c", "2", "a = 1\r\nb = 1\r\nc = 2\r\n"},
+		{"setting-outranked", "a = 1\\\n", 1, "c", "2", ""},
 		{"comment-after-value", "a:\n  b: 1 # c\n", 2, "a", "1", ""},
 	} {
 		texts := []File{{"f", []byte(tc.text)}}
-		found := []finding.Finding{{Slug: finding.Slug(tc.slug), Subject: finding.Subject{File: "f", Line: tc.line, Key: tc.key}, Fixes: []finding.Fix{{Text: "t", Steps: []finding.FixStep{{Properties: finding.NamedValues{{Name: tc.key, Value: tc.value}}}}}}}}
-		found[0].Fixes[0].Trial.IsHarmless = true
+		found := []finding.Finding{{Slug: finding.Slug(tc.slug), Subject: finding.Subject{File: "f", Line: tc.line, Key: tc.key}, Fixes: []finding.Fix{{Text: "t", Steps: []finding.FixStep{{File: "f", Properties: finding.NamedValues{{Name: tc.key, Value: tc.value}}}}}}}}
+		found[0].Fixes[0].Trial = finding.FixTrial{IsHarmless: true, IsDefinite: true}
 		got := AttachSafeEdits(texts, found, allowAll)
 		if len(found[0].Fixes[0].Edits) > 0 {
 			t.Error("the finding given was changed")

@@ -178,6 +178,7 @@ const (
 	StateMismatch              Slug = "state-mismatch"
 	RefreshDisabled            Slug = "refresh-disabled"
 	IntervalsDisagree          Slug = "intervals-disagree"
+	NodesCannotCommunicate     Slug = "nodes-cannot-communicate"
 	TwoWayFlows                Slug = "two-way-flows"
 	DefaultExcludeLost         Slug = "default-exclude-lost"
 	FilterNotShared            Slug = "filter-not-shared"

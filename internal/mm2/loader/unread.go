@@ -27,6 +27,7 @@ const (
 	UnparsableTemplate                     // it is no JSON or YAML before it is rendered
 	TemplatedMirrors                       // a template supplies whole mirrors of a KafkaMirrorMaker2 resource
 	VariableClass                          // the connector's class is a placeholder
+	VariableClusters                       // the list of aliases is a placeholder
 	InvalidScript
 	OtherLanguage   // it is in code that is no shell script
 	BuiltByCommands // it is in a script, but in no here-document or body of a request
