@@ -46,7 +46,11 @@ type SafetyCounts map[Safety]int
 // so none is called exact.
 func (e EvidenceCounts) Safeties(mayRepeat bool) SafetyCounts {
 	counts := SafetyCounts{SafetySafe: e.Bounded, SafetyAssumed: e.Assumed, SafetyUnverified: e.Unverified}
-	counts[SafetyOf(proof.Proved, !mayRepeat)] += e.Proved
+	if mayRepeat {
+		counts[SafetySafe] += e.Proved
+	} else {
+		counts[SafetyExact] = e.Proved
+	}
 	return counts
 }
 

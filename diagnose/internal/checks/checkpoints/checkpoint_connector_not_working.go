@@ -235,7 +235,7 @@ func (p downConnector) Fixes(check.MergedFinding) []repair.Fix {
 	wait := repair.RestartToFirstCommitMs(f)
 	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" {
 		if residence.MayHaveLostSource(f) {
-			return repair.StartOnceReachableFix(f, "Resume the connector")
+			return repair.StartOnceReachableFix(f, flow.CheckpointConnectorClass)
 		}
 		return repair.StepsFix("Resume the connector.", wait, repair.ResumeStep(flow.CheckpointConnectorClass))
 	}

@@ -90,7 +90,7 @@ func (p stoppedWithSource) Finding() *finding.Finding {
 }
 
 func (p stoppedWithSource) Fixes(check.MergedFinding) []repair.Fix {
-	return repair.StartOnceReachableFix(p.flow, "Start MirrorMaker 2")
+	return repair.StartOnceReachableFix(p.flow, flow.SourceConnectorClass)
 }
 
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
@@ -150,7 +150,7 @@ func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
 		if residence.MayHaveLostSource(f) {
-			return repair.StartOnceReachableFix(f, "Resume the connector")
+			return repair.StartOnceReachableFix(f, flow.SourceConnectorClass)
 		}
 		text, resume := "Resume the connector.", repair.ResumeStep(flow.SourceConnectorClass)
 		if f.Moves != nil && len(f.Moves.Returned) > 0 {
