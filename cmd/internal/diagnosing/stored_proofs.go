@@ -69,7 +69,7 @@ func describeJournals(found operations.FoundJournals) (notes []string) {
 		return " and " + finding.CountWithNoun(all-1, noun)
 	}
 	if n := len(found.Used); n > 0 {
-		notes = append(notes, "using the proved offsets in "+found.Used[0]+andOthers(n, "older journal"))
+		notes = append(notes, "using the offsets in "+found.Used[0]+andOthers(n, "older journal"))
 	}
 	if n := len(found.Unusable); n > 0 {
 		first := found.Unusable[0]
