@@ -45,13 +45,11 @@ type SafetyCounts map[Safety]int
 // Safeties is for totals that are stored without their rows. If the offsets may cause duplicates, nothing says which of them do,
 // so none is called exact.
 func (e EvidenceCounts) Safeties(mayRepeat bool) SafetyCounts {
-	counts := SafetyCounts{SafetySafe: e.Bounded, SafetyAssumed: e.Assumed, SafetyUnverified: e.Unverified}
+	exact := e.Proved
 	if mayRepeat {
-		counts[SafetySafe] += e.Proved
-	} else {
-		counts[SafetyExact] = e.Proved
+		exact = 0
 	}
-	return counts
+	return SafetyCounts{SafetyExact: exact, SafetySafe: e.Proved + e.Bounded - exact, SafetyAssumed: e.Assumed, SafetyUnverified: e.Unverified}
 }
 
 // String returns text such as "12 offsets exact, 1 assumed".

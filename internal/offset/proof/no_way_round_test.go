@@ -17,6 +17,7 @@ import (
 func TestOnlyTheseFunctionsGetPastTheChecker(t *testing.T) {
 	want := []string{
 		"plan/row.go SetOffset sets TargetOffset",
+		"plan/safety.go Safeties writes a level",                     // it reads a count of that name
 		"planner/actions.go refuse sets TargetOffset",                // to nil
 		"planner/from_journal.go keptByJournal makes a proof.Stored", // from the row of a certified plan
 		"planner/snapshot_comparisons.go setMatch sets TargetOffset", // of a snapshot, which is never committed
