@@ -75,6 +75,9 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob, plannedAt time.Ti
 	if err := e.probeSource(ctx, js); err != nil {
 		return err
 	}
+	for _, j := range js {
+		e.checkGroup(j, first[j.group])
+	}
 	topics := e.target.Topics(ctx, plannedTargetTopics(js))
 	if err := e.watchUntil(ctx, js, quietAt); err != nil {
 		return err
@@ -84,7 +87,6 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob, plannedAt time.Ti
 		return err
 	}
 	for _, j := range js {
-		e.checkGroup(j, first[j.group])
 		e.checkGroup(j, now[j.group])
 		e.checkTargetLogs(j, topics)
 	}
@@ -98,11 +100,12 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob, plannedAt time.Ti
 
 // watchUntil waits until quietAt, unless the groups are known to be quiet already.
 func (e *engine) watchUntil(ctx context.Context, js []*groupJob, quietAt time.Time) error {
+	js = slices.DeleteFunc(slices.Clone(js), func(j *groupJob) bool { return j.refusal != nil })
 	hasWork := slices.ContainsFunc(js, func(j *groupJob) bool { return !e.isFinished(j) })
 	if !hasWork || !e.opts.Now().Before(quietAt) || e.opts.AreQuiet != nil && e.opts.AreQuiet(ctx, targetGroupIDs(js)) {
 		return nil
 	}
-	e.opts.Progress(fmt.Sprintf("watching %s on %s for %s to check that the offsets do not change",
+	e.opts.Progress(fmt.Sprintf("watching %s on %s for %s for other commits",
 		finding.CountWithNoun(len(js), "group"), e.plan.To.Alias, e.opts.IdleCheckDuration))
 	return e.opts.Sleep(ctx, max(0, quietAt.Sub(e.opts.Now())))
 }
@@ -363,7 +366,7 @@ func (e *engine) handleUnexpectedOffset(j *groupJob, p *partitionJob, now *plan.
 		e.refuseOvertaken(j, p, now, wasCheckedBefore)
 		return
 	}
-	if wasCheckedBefore {
+	if isPlanFresh := !e.opts.PlanReadAt.IsZero(); wasCheckedBefore || isPlanFresh {
 		reason := fmt.Sprintf("%s moved from %s to %s while the group had no members: "+
 			"a consumer that uses assign(), or a tool, is committing offsets",
 			p.tp, formatCommit(p.before), formatCommit(now))

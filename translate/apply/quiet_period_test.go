@@ -52,3 +52,20 @@ func TestACommitWhileTheTimesAreReadIsRefused(t *testing.T) {
 		t.Errorf("code %s, want MM2D-708", g.Code)
 	}
 }
+
+func TestACommitSinceAFreshPlanIsRefusedAtOnce(t *testing.T) {
+	w, p := newFixture()
+	p.Groups = p.Groups[1:2]
+	p.SetDigest()
+	w.groups["full"].offsets[tp("a.t", 0)] = *at(9, 2, "")
+	o := testOptions()
+	o.PlanReadAt = clock
+	o.Sleep = func(context.Context, time.Duration) error {
+		t.Error("it waits although every group is refused")
+		return nil
+	}
+	out, err := Run(t.Context(), p, w, nil, &memJournal{crashPoint: w.crashPoint}, o)
+	if err != nil || out.Groups[0].Code != codes.CommitsWithoutMembers {
+		t.Errorf("%+v, %v; want MM2D-708", out, err)
+	}
+}

@@ -36,7 +36,13 @@ func (e *Executor) recognizeMM2Commits(ctx context.Context, p *plan.Plan, t appl
 		return t
 	}
 	m := &mm2Commits{Target: t, isStale: true}
-	m.pause = func() error { return e.wait(ctx, checkpointPoll, "") }
+	m.pause = func() error {
+		why := ""
+		if m.waited == 0 {
+			why = fmt.Sprintf("waiting up to %s for a checkpoint that explains a new commit", checkpointPatience)
+		}
+		return e.wait(ctx, checkpointPoll, why)
+	}
 	m.readCheckpoints = func() []snapshot.Checkpoint {
 		snap, err := e.Session.TakeSnapshot(ctx)
 		i := slices.IndexFunc(snap.Flows, func(f snapshot.Flow) bool { return f.Name() == p.Flow })
@@ -60,11 +66,13 @@ func (m *mm2Commits) explain(group string, row plan.Row, now plan.CommittedOffse
 		i, isFound := slices.BinarySearchFunc(checkpoints, wanted, snapshot.Checkpoint.Compare)
 		return isFound && checkpoints[i].Downstream == now.Offset
 	}
-	// A first checkpoint, or a higher one, may still be on its way.
+	// The checkpoint for the group's last commit on the source may still be on its way.
 	mayCome := func(checkpoints []snapshot.Checkpoint) bool {
+		if row.MM2Offset == nil || row.SourceCommit == nil || row.TargetOffset == nil || now.Offset > *row.TargetOffset {
+			return false
+		}
 		i, isFound := slices.BinarySearchFunc(checkpoints, wanted, snapshot.Checkpoint.Compare)
-		isAhead := !isFound || checkpoints[i].Downstream < now.Offset
-		return isAhead && row.MM2Offset != nil && row.TargetOffset != nil && now.Offset <= *row.TargetOffset
+		return !isFound || checkpoints[i].Upstream < row.SourceCommit.Offset && checkpoints[i].Downstream < now.Offset
 	}
 
 	for !slices.ContainsFunc(m.readings, hasOffset) {

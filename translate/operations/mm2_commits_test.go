@@ -25,7 +25,8 @@ func TestCommitsOfEveryRoundAreRecognized(t *testing.T) {
 		pauses++
 		return nil
 	}
-	row := plan.Row{TargetTopic: "a.orders", TargetOffset: new(int64(555)), MM2Offset: new(int64(505))}
+	row := plan.Row{TargetTopic: "a.orders", TargetOffset: new(int64(555)), MM2Offset: new(int64(505)),
+		SourceCommit: &plan.CommittedOffset{Offset: 555}}
 	expect := func(what string, offset int64, isRecognized bool, wantReads, wantPauses int) {
 		t.Helper()
 		why := m.explain("billing", row, plan.CommittedOffset{Offset: offset})
@@ -42,6 +43,9 @@ func TestCommitsOfEveryRoundAreRecognized(t *testing.T) {
 	m.Groups(t.Context(), nil)
 	expect("a commit before its checkpoint", 303, true, 5, 2)
 	expect("a consumer beyond the planned offset", 600, false, 5, 2)
+	row.SourceCommit.Offset = 0
+	expect("a consumer ahead of a checkpoint that is current", 400, false, 5, 2)
+	row.SourceCommit.Offset = 555
 	expect("a consumer ahead of the checkpoint", 400, false, 23, 20)
 	expect("another one", 401, false, 23, 20)
 }

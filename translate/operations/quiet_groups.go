@@ -14,9 +14,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// standaloneClockAllowance is how far this machine's clock may be ahead of a broker's before the commit of a running consumer
-// that uses assign() looks old. It is generous, because nothing else shows that such a consumer runs.
-const standaloneClockAllowance = 10 * time.Minute
+// These say how far this machine's clock may be ahead of a broker's before a recent commit looks old.
+const (
+	clockAllowance = flow.MaxClockSkewMs * time.Millisecond
+	// standaloneClockAllowance is generous, because only its commits show that a consumer which uses assign() runs.
+	standaloneClockAllowance = 10 * time.Minute
+)
 
 // areGroupsQuiet reports whether the commit times in both clusters' __consumer_offsets show that the target groups, and the groups
 // that they come from, have had no consumer for the default quiet period. It is false if anything cannot be read.
@@ -66,11 +69,12 @@ func (t commitTimes) haveMembersLeftSource(id string) bool {
 	}
 	return !slices.ContainsFunc(g.Offsets.OrZero(), func(commit snapshot.CommittedOffset) bool {
 		mayBeOfMember := committer.AuthorOf(flow.CommitEvidence(&g, commit, nil)).MayBe(committer.Member)
-		return !mayBeOfMember || !t.isOld(commit, flow.MaxClockSkewMs*time.Millisecond)
+		return !mayBeOfMember || !t.isOld(commit, clockAllowance)
 	})
 }
 
-// isUnusedOnTarget reports whether every recent commit of the group on the target is MirrorMaker 2's.
+// isUnusedOnTarget reports whether the group has had no commit on the target lately. MirrorMaker 2's count too, because it
+// replaces the commit of a consumer that is behind the checkpoint, and so hides that consumer.
 func (t commitTimes) isUnusedOnTarget(planned *plan.Group) bool {
 	found := flow.LookupGroup(t.target, planned.TargetGroup)
 	g := found.OrZero()
@@ -84,14 +88,15 @@ func (t commitTimes) isUnusedOnTarget(planned *plan.Group) bool {
 				evidence.Sync.Checkpoints = append(evidence.Sync.Checkpoints, *row.MM2Offset)
 			}
 		}
+		allowance := standaloneClockAllowance
 		if committer.AuthorOf(evidence).Is(committer.MirrorMaker) {
-			return false
+			allowance = clockAllowance
 		}
-		// A series of commits shows a consumer whatever the clocks say.
-		return commit.Series.IsOfConsumer() || !t.isOld(commit, standaloneClockAllowance)
+		// Earlier commits that are unlike MirrorMaker 2's show a consumer whatever the clocks say.
+		return commit.Series.IsOfConsumer() || !t.isOld(commit, allowance)
 	})
 }
 
-func (t commitTimes) isOld(commit snapshot.CommittedOffset, clockAllowance time.Duration) bool {
-	return commit.Time > 0 && t.readAt.Sub(time.UnixMilli(commit.Time)) >= apply.DefaultQuietPeriod+clockAllowance
+func (t commitTimes) isOld(commit snapshot.CommittedOffset, allowance time.Duration) bool {
+	return commit.Time > 0 && t.readAt.Sub(time.UnixMilli(commit.Time)) >= apply.DefaultQuietPeriod+allowance
 }

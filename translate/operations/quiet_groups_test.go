@@ -46,20 +46,22 @@ func TestOnlyMembersThatHaveLeftSaveTheWait(t *testing.T) {
 	}
 }
 
-func TestOnlyMirrorMakerMayHaveCommittedLatelyOnTheTarget(t *testing.T) {
+func TestNobodyMayHaveCommittedLatelyOnTheTarget(t *testing.T) {
 	planned := &plan.Group{TargetGroup: "billing", Rows: []plan.Row{{TargetTopic: "a.orders", MM2Offset: new(int64(505))}}}
 	series := &snapshot.CommitSeries{Count: 9}
 	for name, c := range map[string]struct {
 		commit snapshot.CommittedOffset
 		want   bool
 	}{
-		"MirrorMaker 2, just now":          {snapshot.CommittedOffset{Offset: 505, LeaderEpoch: -1, Time: ago(0)}, true},
-		"a consumer at the same offset":    {snapshot.CommittedOffset{Offset: 505, LeaderEpoch: 0, Time: ago(time.Second)}, false},
-		"a consumer without leader epochs": {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Second)}, false},
-		"with a clock that is minutes off": {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(5 * time.Minute)}, false},
-		"with a clock that is hours off":   {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Hour), Series: series}, false},
-		"a tool, long ago":                 {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Hour)}, true},
-		"at an unknown time":               {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1}, false},
+		"MirrorMaker 2, a while ago":        {snapshot.CommittedOffset{Offset: 505, LeaderEpoch: -1, Time: ago(15 * time.Second)}, true},
+		"MirrorMaker 2 may hide a consumer": {snapshot.CommittedOffset{Offset: 505, LeaderEpoch: -1, Time: ago(time.Second)}, false},
+		"MirrorMaker 2 hides a consumer":    {snapshot.CommittedOffset{Offset: 505, LeaderEpoch: -1, Time: ago(time.Hour), Series: series}, false},
+		"a consumer at the same offset":     {snapshot.CommittedOffset{Offset: 505, LeaderEpoch: 0, Time: ago(time.Second)}, false},
+		"a consumer without leader epochs":  {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Second)}, false},
+		"with a clock that is minutes off":  {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(5 * time.Minute)}, false},
+		"with a clock that is hours off":    {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Hour), Series: series}, false},
+		"a tool, long ago":                  {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Hour)}, true},
+		"at an unknown time":                {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1}, false},
 	} {
 		c.commit.Topic = "a.orders"
 		times := commitTimes{target: clusterWithCommit(snapshot.Group{}, c.commit), readAt: timesReadAt}
