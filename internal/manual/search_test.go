@@ -72,7 +72,8 @@ func TestSearchBySymptom(t *testing.T) {
 
 func TestLostSourceLeadsToTheFailoverGuide(t *testing.T) {
 	for _, words := range []string{"source cluster is down", "source is down", "source lost", "lost the source cluster", "primary lost",
-		"primary cluster is down", "disaster", "production is gone", "our main datacenter is gone", "the source cluster died"} {
+		"primary cluster is down", "disaster", "production is gone", "our main datacenter is gone", "the source cluster died",
+		"primary crashed", "my kafka died, how do I move consumers"} {
 		if got := index().Search(words); len(got) == 0 || got[0] != "failover" {
 			t.Errorf("Search(%q) = %v, want failover first", words, got[:min(3, len(got))])
 		}
