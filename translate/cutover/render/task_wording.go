@@ -162,8 +162,8 @@ func describeOptionalTask(t *cutover.Task, o Options) string {
 		}
 		return text
 	case history.TaskKeepStandby:
-		return fmt.Sprintf("Make %q a standby. So far, nothing replicates the records that are produced to %s on "+
-			"%q. Once such records exist, this command shows how to replicate them:", t.To, topics, t.From)
+		return fmt.Sprintf("Make %q a standby. So far, it does not get the records that are produced to %s on "+
+			"%q. If there are any, this command shows how to replicate them:", t.To, topics, t.From)
 	case history.TaskSwitchOff:
 		return describeSwitchOff(t, o)
 	case history.TaskMoveBack:
