@@ -162,7 +162,8 @@ func (b behavior) addFlows(owner string, d *conf.Deployment, mayRun func(*conf.F
 
 func (b behavior) addComponent(owner string, f *conf.Flow, component conf.Component, version mm2.Version) {
 	requested, _ := f.RequestedState(component)
-	state := fmt.Sprint(f.Enabled, strings.ToLower(cmp.Or(requested.Value, "running")))
+	isSwitchedOn, _, _ := f.BoolSetting(component, "enabled") // on Connect, f.Enabled does not show this
+	state := fmt.Sprint(f.Enabled, isSwitchedOn, strings.ToLower(cmp.Or(requested.Value, "running")))
 	b.values[settingID{owner, component, runningConnectors, ""}] = state
 	if enabled, isSet := f.ExplicitSetting(component, "enabled"); isSet {
 		b.compared[settingLocation(enabled).withKey("")] = true

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -15,8 +16,10 @@ var (
 		"replication.factor", "topic.creation", "auto.create", "use.defaults.from", "use.incremental.alter.configs", "forwarding.admin",
 		"converter", "serializer", "transforms", "predicates", "interceptor", "partitioner", "config.providers", "errors.",
 		"auto.offset.reset", "auto.commit", "isolation.level", "exactly.once", "transaction", "idempotence", "acks", "retries",
-		"max.in.flight", "delivery.timeout", "replication.policy",
+		"max.in.flight", "delivery.timeout", "replication.policy", "max.request.size", "buffer.memory", "max.block", "check.crcs",
 	}
+	// pluginSettings load code, which can stop MirrorMaker 2 if it is missing or does not fit.
+	pluginSettings = []string{"plugin.path", "metric.reporters", "extension.classes"}
 	// loginSettings can start a flow that could not connect, and stop one that could.
 	loginSettings = []string{"security.", "sasl.", "ssl."}
 	// rateSettings decide how often MirrorMaker 2 writes offset syncs, checkpoints, commits and heartbeats.
@@ -24,19 +27,33 @@ var (
 )
 
 // isRisky reports whether a change could lose data or make MirrorMaker 2 write more, although the behavior stays the same.
-func (c change) isRisky(mode mm2.DeploymentMode) bool {
+func (r remedy) isRisky(c change) bool {
 	isRespelling := c.kind == setValue && c.isCertain
 	switch {
-	case c.isFieldOfResource(mode): // a section has no value of its own, and may bring any settings with it
+	case c.isFieldOfResource(r.mode): // a section has no value of its own, and may bring any settings with it
 		return c.value == "" || slices.Contains([]string{"spec.version", "spec.image", "spec.replicas"}, c.key)
-	case mm2.ContainsAny(c.key, recordSettings):
+	case mm2.ContainsAny(c.key, recordSettings), mm2.ContainsAny(c.key, pluginSettings):
 		return true
 	case mm2.ContainsAny(c.key, loginSettings):
 		return !isRespelling
-	case mm2.ContainsAny(c.key, rateSettings): // a negative interval turns its task off
-		return strings.HasPrefix(c.value, "-") || !isRespelling && c.kind != renameKey
+	case strings.HasSuffix(c.key, ".interval.seconds") && (isOffOrZero(c.value) || r.setup.turnsOff(settingNameOf(c.key))):
+		return true
+	case mm2.ContainsAny(c.key, rateSettings):
+		return !isRespelling && c.kind != renameKey
 	}
 	return false
+}
+
+// isOffOrZero reports whether an interval turns its task off, which a negative one does, or leaves it no pause.
+func isOffOrZero(interval string) bool {
+	return strings.HasPrefix(interval, "-") || strings.TrimSpace(interval) == "0"
+}
+
+// turnsOff reports whether a line of mm2.properties turns a task off by its interval, so that another line could turn it on again.
+func (s *setup) turnsOff(intervalKey string) bool {
+	return s != nil && s.props != nil && slices.ContainsFunc(s.props.EffectiveEntries(), func(e confdoc.PropertyEntry) bool {
+		return isWrittenAs(e.Key, intervalKey) && isOffOrZero(e.Value)
+	})
 }
 
 func (c change) isFieldOfResource(mode mm2.DeploymentMode) bool {

@@ -77,7 +77,7 @@ func (t *trial) try(r remedy) trialResult {
 		if c.kind == removeRepeat {
 			continue
 		}
-		result.isHarmless = result.isHarmless && (r.isInEffect || !c.isRisky(r.mode))
+		result.isHarmless = result.isHarmless && (r.isInEffect || !r.isRisky(c))
 		if c.isFieldOfResource(r.mode) || c.decidesBehavior() {
 			changes = append(changes, c)
 		}

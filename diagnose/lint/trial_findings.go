@@ -120,15 +120,17 @@ func (d draft) reverses(earlier []change) bool {
 	return slices.ContainsFunc(d.advisedChanges(), func(c change) bool { return slices.ContainsFunc(earlier, c.reverses) })
 }
 
-// IsSafeEdit reports whether an edited file keeps its flows as they are, and has no new error or unknown key. No edit of a script's
-// connectors is safe, because their positions are those of an extract.
+// IsSafeEdit reports whether an edited file keeps its flows as they are, and has no new error, unknown key or repeated key. No edit of a
+// script's connectors is safe, because their positions are those of an extract.
 func IsSafeEdit(original loader.File, edited []byte, o Options) bool {
 	if !changesOnlyQuotableLines(original, edited) || !keepsFlows(original, edited, o) {
 		return false
 	}
 	before := parseFiles([]loader.File{original}, o).runRules().drafts
 	after := parseFiles([]loader.File{original.WithText(edited)}, o).runRules().drafts
-	isTolerable := func(d draft) bool { return d.severity != finding.Error && d.slug != slugs.UnknownKey }
+	isTolerable := func(d draft) bool {
+		return d.severity != finding.Error && d.slug != slugs.UnknownKey && d.slug != slugs.DuplicateKey
+	}
 	bySlug := func(d draft) findingKey { return findingKey{slug: d.slug} } // edits move lines and rename keys
 	_, added := withoutPairs(before, slices.DeleteFunc(after, isTolerable), bySlug)
 	return len(added) == 0

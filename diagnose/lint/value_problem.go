@@ -109,8 +109,10 @@ func (p invalidValue) fixes() []remedy {
 // isCorrectionGuessed is false if the correction is the written value in another form.
 func (p invalidValue) isCorrectionGuessed() bool {
 	switch p.fault {
-	case secondSeparator, commentInValue, quotedValue, quotedPattern, notAllowed, allowedLater, emptyElement, repeatedElement:
+	case secondSeparator, quotedValue, quotedPattern, notAllowed, allowedLater, emptyElement, repeatedElement:
 		return false
+	case commentInValue: // a path or a name may contain a word such as #1
+		return p.isText() && len(p.constraints()) == 0 && !strings.Contains(p.raw, "# ")
 	case notABoolean: // every unknown word is taken for true
 		return *p.correction == "true"
 	}

@@ -105,6 +105,16 @@ func TestOnlyHarmlessFixesAreWritten(t *testing.T) {
 		{running, "b.sasl.mechanism = PLAIN", ""}, // SASL_SSL is a guess
 		{running, "b.producer.ack = 1", ""},
 		{running, "errors.tolerance = ALL", ""},
+		{running, "b.max.request.size = 1000000", ""}, // below the default, so a record that fits now would fail the task
+		{running, "a->b.producer.buffer.memory = 2000000", ""},
+		{running, "a.consumer.check.crc = false", ""},
+		{running, "metric.reporter = com.example.Reporter", ""},
+		{running, "plugin.path = /opt/kafka/libs", ""},
+		{running, "emit.checkpoint.interval.seconds = 0", ""},
+		{running + "sync.topic.configs.interval.seconds = -1\n", "a->b.sync.topic.config.interval.seconds = 5", ""},
+		{running, "a.ssl.truststore.location = /stores #1/t.jks", ""},
+		{running, "a.ssl.truststore.location = /t # why", "# why\na.ssl.truststore.location = /t"},
+		{running, "b.producer.compression.type = lz4 #fast", "#fast\nb.producer.compression.type = lz4"},
 	} {
 		r, err := ApplySafeFixes([]File{{"f", []byte(c.head + c.line + "\n")}}, lintBefore4)
 		got := strings.TrimPrefix(string(r.Files[0].Bytes), c.head)
@@ -114,6 +124,19 @@ func TestOnlyHarmlessFixesAreWritten(t *testing.T) {
 		isOnLine := func(f finding.Finding) bool { return f.Subject.Line == strings.Count(c.head, "\n")+1 }
 		if c.want == "" && !slices.ContainsFunc(r.Remaining, isOnLine) {
 			t.Errorf("%q is not reported", c.line)
+		}
+	}
+}
+
+func TestRenameNeitherStopsConnectorNorRepeatsKey(t *testing.T) {
+	const head = `{"connector.class": "MirrorSourceConnector", "source.cluster.alias": "a", `
+	for fields, want := range map[string]string{
+		`"enable": "false"}`:            `"enable": "false"}`,
+		`"task.max": 4, "tasks.mx": 2}`: `"tasks.max": 4, "tasks.mx": 2}`,
+	} {
+		r, err := ApplySafeFixes([]File{{"f", []byte(head + fields)}}, lintWithEdits)
+		if got := string(r.Files[0].Bytes); err != nil || got != head+want {
+			t.Errorf("%s became %s, %v", fields, got, err)
 		}
 	}
 }
