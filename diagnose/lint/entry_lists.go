@@ -32,7 +32,8 @@ func findBrokenList(s *setup, entries []confdoc.PropertyEntry) (p brokenList, is
 	for _, e := range entries[1:] {
 		line := strings.TrimSpace(listComment.ReplaceAllString(e.Raw, ""))
 		isLinked := strings.HasSuffix(value, ",") || strings.HasPrefix(line, ",")
-		isOtherSetting := hasSeparator(e) && strings.Contains(line, ":") && !strings.HasSuffix(first.Key, "bootstrap.servers")
+		isOtherSetting := hasSeparator(e) && strings.Contains(line, ":") && !strings.HasSuffix(first.Key, "bootstrap.servers") ||
+			strings.Contains(e.Key, ".") && settingNameOf(e.Key) != ""
 		if !isLinked || isOtherSetting || !listElements.MatchString(line) || secret.IsKey(e.Key) || strings.Contains(e.Key, secret.Mask) {
 			break
 		}

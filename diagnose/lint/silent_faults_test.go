@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -62,6 +63,8 @@ func TestListOverSeveralLinesIsJoined(t *testing.T) {
 		{name: "leading commas", file: oneFlow + "groups = x\n  , y\n  , z", want: "5:error", text: "groups = x, y, z"},
 		{name: "addresses", file: "b.bootstrap.servers = b1:9092,\n  b2:9092\nclusters = a, b\n", want: "1:error", text: "= b1:9092, b2:9092"},
 		{name: "a setting follows", file: oneFlow + "topics = x,\ntasks.max = 2\ngroups = y,\noffset.lag.max:2"},
+		{name: "an empty setting follows", file: oneFlow + "topics = x,\na->b.groups.exclude"},
+		{name: "a setting follows addresses", file: "b.bootstrap.servers = b1:9092,\ntasks.max:2\nclusters = a, b\n"},
 		{name: "continued", file: oneFlow + "topics = x, \\\n  y"},
 	})
 	for _, f := range Run(asFiles(oneFlow+"a.ssl.key.password = abc,\nSEKRET\n"), Options{}) {
@@ -106,8 +109,14 @@ func TestVariableClustersAreUnread(t *testing.T) {
 		{name: "provider", file: with("${env:C}"), want: "1:error", text: "no flow can be checked"},
 		{name: "one alias from a provider", file: with("a, ${env:C}"), want: "1:error"},
 		{name: "variable", file: with("${CLUSTERS}"), want: "1:error"},
+		{name: "variables that no key has", file: with("${A}, ${B}"), want: "1:error"},
 		{name: "a placeholder for each alias", file: "clusters = {{a}}, {{b}}\n{{a}}->{{b}}.enabled = true\n"},
 	})
+	for _, value := range []string{"${CLUSTERS}", "a, b, ${MORE}", "<CLUSTERS>", "@CLUSTERS@", "%CLUSTERS%"} {
+		if got := check("f", with(value), mm2.Version{}); !slices.Contains(got, "1 error configuration-unreadable") || len(got) > 2 {
+			t.Errorf("%s: %q", value, got)
+		}
+	}
 }
 
 func TestPartsOfTopicNames(t *testing.T) {

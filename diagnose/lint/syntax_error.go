@@ -34,7 +34,8 @@ func (p syntaxError) describe() draft {
 	case loader.NoSettings:
 		d.cause = "The file contains no settings: it is empty or has only comments."
 	case loader.NotText:
-		d.cause = "The file contains no settings: it is not a text file."
+		d.cause = "The file contains no settings: it is not a text file, or it is UTF-16 without a byte order mark."
+		d.fixes = textFix(mm2.ModeConnect, "If it is a configuration, save it as UTF-8.")
 	}
 	return d
 }

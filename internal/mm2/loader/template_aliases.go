@@ -22,6 +22,9 @@ func substituteAliases(b []byte) ([]byte, map[string]string) {
 	}
 	fill, known := map[string]string{}, map[string]string{}
 	for _, m := range marks {
+		if isInNoKey := bytes.Count(b, m) == 1; isInNoKey { // it may stand for any aliases that the keys have written out
+			return b, nil
+		}
 		name := nonAliasChar.ReplaceAllString(string(m), "_")
 		fill[name], known[string(m)] = string(m), name
 	}
