@@ -63,6 +63,7 @@ func TestTerraformExpressions(t *testing.T) {
   choice = var.on ? "x" : "y"
   loop   = { for k, v in var.m : k => { n = v } }
   merged = merge(var.m, { n = 2 })
+  copied = { for k, v in var.m : k => v }
   text   = <<-EOT
     a:
       b
@@ -71,7 +72,7 @@ func TestTerraformExpressions(t *testing.T) {
 }`
 	block := mustParseTerraform(t, text).AtPath("resource")
 	for key, want := range map[string]string{"quoted": `${join(",", var.l)}#1`, "ref": "${var.a.b}", "choice": TerraformExpression,
-		"loop": TerraformExpression, "text": "a:\n  b\n", "last": "true"} {
+		"copied": TerraformExpression, "text": "a:\n  b\n", "last": "true"} {
 		if got := block.AtPath(key).ScalarText(); got != want {
 			t.Errorf("%s = %q, want %q", key, got, want)
 		}
@@ -81,6 +82,9 @@ func TestTerraformExpressions(t *testing.T) {
 	}
 	if merged := block.AtPath("merged"); merged.AtPath("n").ScalarText() != "2" || merged.Field(TerraformExpression) == nil {
 		t.Errorf("merged = %v", merged)
+	}
+	if loop := block.AtPath("loop"); loop.AtPath("n").ScalarText() != "${v}" || loop.Field(TerraformExpression) == nil {
+		t.Errorf("loop = %v", loop)
 	}
 	for i := 1; i < len(text); i++ {
 		if _, err := ParseTerraform("f", []byte(text[:i])); err == nil {

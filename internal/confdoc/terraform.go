@@ -123,6 +123,10 @@ func (r terraformReader) value(e hclsyntax.Expression) *Node {
 		return r.computedFrom(n, e.Args...)
 	case *hclsyntax.ConditionalExpr:
 		return r.computedFrom(n, e.TrueResult, e.FalseResult)
+	case *hclsyntax.ForExpr:
+		if makesMap := e.KeyExpr != nil; makesMap {
+			return r.computedFrom(n, e.ValExpr)
+		}
 	case *hclsyntax.IndexExpr:
 		if choices, isMap := e.Collection.(*hclsyntax.ObjectConsExpr); isMap {
 			return r.computedFrom(n, choices)

@@ -3,6 +3,7 @@ package loader
 import (
 	"bytes"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,14 +34,14 @@ func (l *loader) loadTerraform(f File) {
 	template := l.Templates[f.Name]
 	template.scan(nil, f.Bytes)
 	hasResource := bytes.Contains(f.Bytes, []byte("KafkaMirrorMaker2"))
-	root.Walk(func(_ []string, x confdoc.Field) {
+	root.Walk(func(path []string, x confdoc.Field) {
 		for i := range x.Value.Fields {
 			if c := &x.Value.Fields[i]; c.Key == "connector_configuration" {
 				c.Key = "connectorConfiguration" // the field's name in the MSK Connect API
 			}
 		}
 		holdsSettings := x.Value.Field("connector.class") != nil || hasResource && slices.Contains(nestingFields, x.Key)
-		if holdsSettings && isComputed(x.Value) {
+		if holdsSettings && (isComputed(x.Value) || path[0] == "locals" && isMergedLocal(f.Bytes, x.Key)) {
 			template.inserts = append(template.inserts, insertionPoint{x.Line, math.MaxInt})
 		}
 		if x.Key == "resource" {
@@ -67,6 +68,14 @@ func (l *loader) addTerraformFailure(f File, err error) {
 	} else {
 		l.add(e)
 	}
+}
+
+var mergeCall = lazy.MustCompile(`\bmerge\((?:[^()]|\([^()]*\))*`)
+
+// isMergedLocal reports whether a local value is an argument of merge, so that other maps may add settings to it.
+func isMergedLocal(text []byte, name string) bool {
+	reference := regexp.MustCompile(`\blocal\.` + regexp.QuoteMeta(name) + `[\s,]`)
+	return slices.ContainsFunc(mergeCall.FindAll(text, -1), func(call []byte) bool { return reference.MatchString(string(call) + " ") })
 }
 
 // isComputed reports whether Terraform computes a value, or may add fields to it.
