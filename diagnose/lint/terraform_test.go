@@ -45,11 +45,16 @@ const manifest = `resource "kubernetes_manifest" "m" {
 func TestTerraformResources(t *testing.T) {
 	const syncOff = "group-offset-sync-disabled"
 	aiven := "resource \"aiven_mirrormaker_replication_flow\" \"f\" {\n  source_cluster = var.a\n  target_cluster = var.b\n  enable = true\n"
+	const unreadable = "configuration-unreadable"
+	const connector = `{ "connector.class" = "MirrorSourceConnector", "source.cluster.alias" = n }`
 	const local = "locals {\n  c = { \"connector.class\" = \"MirrorCheckpointConnector\" }\n"
 	const loop = "locals {\n  c = { for n in var.n : n => { \"connector.class\" = \"MirrorSourceConnector\", \"tasks.max\" = \"x\" } }\n}\n"
 	for _, c := range []slugCase{
 		{name: "merged local", file: local + "  all = merge(tomap(var.c), local.c)\n}\n", slug: syncOff},
 		{name: "another local is merged", file: local + "  tags = merge(local.common, var.t)\n}\n", slug: syncOff, want: "2:error"},
+		{name: "list from a for expression", file: "locals {\n  c = [for n in var.n : " + connector + "]\n}\n", slug: unreadable, want: "2:error"},
+		{name: "commented out", file: "locals {\n  // c = " + connector + "\n}\n", slug: unreadable},
+		{name: "read", file: "locals {\n  c = " + connector + "\n}\n", slug: unreadable},
 		{name: "for expression", file: loop, slug: "malformed-value", want: "2:error"},
 		{name: "worker on the source", file: mskConnector("MirrorSourceConnector", "var.a"), slug: "connect-cluster-not-target", want: "11:error"},
 		{name: "worker on the target", file: mskConnector("MirrorSourceConnector", "var.b"), slug: "connect-cluster-not-target"},

@@ -31,6 +31,7 @@ func (l *loader) loadTerraform(f File) {
 		l.addTerraformFailure(f, err)
 		return
 	}
+	defer l.addUnreadExpressions(f, len(l.Items))
 	template := l.Templates[f.Name]
 	template.scan(nil, f.Bytes)
 	hasResource := bytes.Contains(f.Bytes, []byte("KafkaMirrorMaker2"))
@@ -53,6 +54,23 @@ func (l *loader) loadTerraform(f File) {
 	// Each block is loaded by itself: blocks of one type share a key, but do not override each other as fields would.
 	for _, block := range root.Fields {
 		l.loadObject(f, block.Value)
+	}
+}
+
+// addUnreadExpressions reports a file whose connectors are all within expressions that only Terraform can evaluate.
+func (l *loader) addUnreadExpressions(f File, itemsBefore int) {
+	isRead := func(item Item) bool {
+		_, isObject := item.(Object)
+		_, isPlaceholder := item.(Placeholder)
+		return !isObject && !isPlaceholder
+	}
+	code, _, _ := confdoc.StripJSONComments(f.Bytes) // Terraform has the same kinds of comments
+	if slices.ContainsFunc(l.Items[itemsBefore:], isRead) || !sourceCluster.Match(code) {
+		return
+	}
+	for _, u := range unreadIn(code, UnknownForm) {
+		u.At.File = f.Name
+		l.add(u)
 	}
 }
 
