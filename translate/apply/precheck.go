@@ -59,7 +59,7 @@ func refusalFromPlan(r *plan.Refusal) *Refusal {
 	return &Refusal{Code: r.Code, Reason: r.Reason, Fix: r.Fix}
 }
 
-// precheck refuses the groups that no longer match the plan. It reads each group twice, to detect clients that still
+// precheck refuses the groups that no longer match the plan. It watches each group, to detect clients that still
 // commit offsets. plannedAt is when this process read the offsets that the jobs expect, or zero.
 func (e *engine) precheck(ctx context.Context, js []*groupJob, plannedAt time.Time) error {
 	js = slices.DeleteFunc(slices.Clone(js), func(j *groupJob) bool {
@@ -96,18 +96,6 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob, plannedAt time.Ti
 	}
 	e.dropWrongEpochs(ctx, js)
 	return nil
-}
-
-// watchUntil waits until quietAt, unless the groups are known to be quiet already.
-func (e *engine) watchUntil(ctx context.Context, js []*groupJob, quietAt time.Time) error {
-	js = slices.DeleteFunc(slices.Clone(js), func(j *groupJob) bool { return j.refusal != nil })
-	hasWork := slices.ContainsFunc(js, func(j *groupJob) bool { return !e.isFinished(j) })
-	if !hasWork || !e.opts.Now().Before(quietAt) || e.opts.AreQuiet != nil && e.opts.AreQuiet(ctx, targetGroupIDs(js)) {
-		return nil
-	}
-	e.opts.Progress(fmt.Sprintf("watching %s on %s for %s for other commits",
-		finding.CountWithNoun(len(js), "group"), e.plan.To.Alias, e.opts.IdleCheckDuration))
-	return e.opts.Sleep(ctx, max(0, quietAt.Sub(e.opts.Now())))
 }
 
 // isVerified reports whether the journal shows the offset as written and read back, regardless of later changes.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -68,4 +69,23 @@ func TestACommitSinceAFreshPlanIsRefusedAtOnce(t *testing.T) {
 	if err != nil || out.Groups[0].Code != codes.CommitsWithoutMembers {
 		t.Errorf("%+v, %v; want MM2D-708", out, err)
 	}
+}
+
+func TestACommitThatIsReplacedDuringTheQuietPeriodIsRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, p := newFixture()
+		o, begun := testOptions(), time.Now()
+		o.Sleep = nil
+		w.beforeRead = func(int) {
+			commit := at(5, 2, "old")
+			if time.Since(begun)/time.Second == 4 {
+				commit = at(3, 2, "")
+			}
+			w.groups["full"].offsets[tp("a.t", 0)] = *commit
+		}
+		out, err := Run(t.Context(), p, w, nil, &memJournal{crashPoint: w.crashPoint}, o)
+		if err != nil || out.Groups[1].Code != codes.CommitsWithoutMembers || out.Groups[0].State != StateWritten {
+			t.Errorf("%+v, %v; want MM2D-708 for full alone", out, err)
+		}
+	})
 }
