@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -184,12 +185,7 @@ func (cl *cluster) addTopic(t *wire.Topic) {
 // lookUpNeeded requests metadata by name for needed topics that are not listed. An ACL hides a topic from the full list silently, but a
 // request by name returns TOPIC_AUTHORIZATION_FAILED.
 func (cl *cluster) lookUpNeeded(ctx context.Context, names []string) {
-	var missing []string
-	for _, n := range names {
-		if cl.topics[n] == nil {
-			missing = append(missing, n)
-		}
-	}
+	missing := lists.Filter(names, func(n string) bool { return cl.topics[n] == nil })
 	cl.out.TopicsComplete = snapshot.KnownFact(true)
 	if len(missing) == 0 {
 		return

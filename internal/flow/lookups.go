@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
@@ -72,13 +73,7 @@ func (f *Flow) foundConnectorOffsets() []snapshot.ConnectorOffset {
 }
 
 func (f *Flow) LogMessages(kind string) []snapshot.LogMessage {
-	var out []snapshot.LogMessage
-	for _, s := range f.Log.ValueOr(snapshot.LogSummary{}).Problems {
-		if s.Kind == kind {
-			out = append(out, s)
-		}
-	}
-	return out
+	return lists.Filter(f.Log.ValueOr(snapshot.LogSummary{}).Problems, func(s snapshot.LogMessage) bool { return s.Kind == kind })
 }
 
 // IsSelected is false for a flow that --flow leaves out. No check runs on it, and its offset syncs and log offsets may
@@ -87,13 +82,7 @@ func (f *Flow) IsSelected() bool { return !f.isUnselected }
 
 // OtherFlows returns the other flows of the deployment, whether or not they are selected.
 func (f *Flow) OtherFlows() []*Flow {
-	var out []*Flow
-	for _, o := range f.Model.AllFlows {
-		if o != f {
-			out = append(out, o)
-		}
-	}
-	return out
+	return lists.Filter(f.Model.AllFlows, func(o *Flow) bool { return o != f })
 }
 
 func (f *Flow) OffsetSyncsCluster() *Cluster {

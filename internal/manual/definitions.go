@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // Definition is a row of a table that defines words, such as the states of a group.
@@ -18,15 +20,10 @@ type Definition struct {
 var termColumns = []string{"ID", "state", "label", "line", "name", "key", "verdict", "difference", "event", "word", "wait", "incident"}
 
 // Definitions returns the rows that define a word. One word may mean something in several commands.
-func Definitions(term string) (found []Definition) {
+func Definitions(term string) []Definition {
 	key := glossaryKey(term)
 	isWanted := func(defined string) bool { return key != "" && glossaryKey(defined) == key }
-	for _, d := range allDefinitions() {
-		if slices.ContainsFunc(d.terms, isWanted) {
-			found = append(found, d)
-		}
-	}
-	return found
+	return lists.Filter(allDefinitions(), func(d Definition) bool { return slices.ContainsFunc(d.terms, isWanted) })
 }
 
 // Terms returns the words that the glossary or a table defines, and the names of the guides, all in lower case.

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // Passwords collects the secrets of a deployment, to hide them where a message quotes one without its key. It is safe
@@ -88,11 +89,7 @@ const (
 // findPassword also finds what is left of a password: its start where the message was shortened, and its end where
 // MaskMessage took the first word for the whole value.
 func findPassword(text, password string) (found []span) {
-	for _, s := range findAll(text, password) {
-		if standsOut(text[:s.start], password, text[s.end:]) {
-			found = append(found, s)
-		}
-	}
+	found = lists.Filter(findAll(text, password), func(s span) bool { return standsOut(text[:s.start], password, text[s.end:]) })
 	for _, cut := range findAll(text, "…") {
 		for n := minPartLen; n < len(password); n++ {
 			if strings.HasSuffix(text[:cut.start], password[:n]) {

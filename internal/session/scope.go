@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -51,13 +52,7 @@ func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot,
 
 // NamesWithoutWildcards returns the patterns that are plain names rather than globs or regular expressions.
 func NamesWithoutWildcards(patterns []string) []string {
-	var out []string
-	for _, p := range patterns {
-		if flow.IsLiteralPattern(p) {
-			out = append(out, p)
-		}
-	}
-	return out
+	return lists.Filter(patterns, flow.IsLiteralPattern)
 }
 
 // CompileNameFilter compiles names, globs and /java regex/ into one filter, or nil if there are no patterns. flag is used in errors.

@@ -1,5 +1,7 @@
 package snapshot
 
+import "github.com/mm2doctor/mm2doctor/internal/lists"
+
 // NamedConnector is one of several source connectors, or checkpoint connectors, of a flow.
 type NamedConnector struct {
 	Class    string        `json:"connector"` // as in TaskStatus
@@ -8,13 +10,8 @@ type NamedConnector struct {
 }
 
 // SeveralOf returns the connectors of a class, if the flow has more than one.
-func (c ConnectorConfigs) SeveralOf(class string) (connectors []NamedConnector) {
-	for _, connector := range c.Several {
-		if connector.Class == class {
-			connectors = append(connectors, connector)
-		}
-	}
-	return connectors
+func (c ConnectorConfigs) SeveralOf(class string) []NamedConnector {
+	return lists.Filter(c.Several, func(connector NamedConnector) bool { return connector.Class == class })
 }
 
 // EffectiveConfigs returns the running configuration if it is known, and otherwise that of the user's files.

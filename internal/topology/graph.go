@@ -8,6 +8,8 @@ package topology
 import (
 	"cmp"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // Ends identifies the two clusters of a flow.
@@ -52,16 +54,11 @@ func (g *Graph[F]) From(cluster string) []F { return slices.Clip(g.from[cluster]
 func (g *Graph[F]) Into(cluster string) []F { return slices.Clip(g.into[cluster]) }
 
 // Between returns the flows from one cluster to another.
-func (g *Graph[F]) Between(source, target string) (flows []F) {
+func (g *Graph[F]) Between(source, target string) []F {
 	// A hub has many flows, and each of its regions has few.
 	candidates := g.from[source]
 	if len(g.into[target]) < len(candidates) {
 		candidates = g.into[target]
 	}
-	for _, f := range candidates {
-		if g.ends[f] == (Ends{source, target}) {
-			flows = append(flows, f)
-		}
-	}
-	return flows
+	return lists.Filter(candidates, func(f F) bool { return g.ends[f] == (Ends{source, target}) })
 }

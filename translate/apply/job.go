@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -82,13 +83,8 @@ func (j *groupJob) partitionsToWrite() []*partitionJob {
 
 func (j *groupJob) needsDelete() bool { return j.shouldDelete && j.existed && j.refusal == nil }
 
-func jobsToSend(js []*groupJob) (out []*groupJob) {
-	for _, j := range js {
-		if j.needsDelete() || len(j.partitionsToWrite()) > 0 {
-			out = append(out, j)
-		}
-	}
-	return out
+func jobsToSend(js []*groupJob) []*groupJob {
+	return lists.Filter(js, func(j *groupJob) bool { return j.needsDelete() || len(j.partitionsToWrite()) > 0 })
 }
 
 func (j *groupJob) plannedWrites() []JournalPartition {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -33,12 +34,7 @@ func (w wireCluster) Groups(ctx context.Context, ids []string) map[string]LiveGr
 	// Fetch the offsets first, so that a member that joins between the two requests is noticed.
 	offsets := w.Offsets(ctx, ids)
 	states := w.c.DescribeGroups(ctx, refs)
-	var shares []string
-	for _, id := range ids {
-		if states[id].Type == kafka.TypeShare {
-			shares = append(shares, id)
-		}
-	}
+	shares := lists.Filter(ids, func(id string) bool { return states[id].Type == kafka.TypeShare })
 	starts := map[string]wire.ShareOffsetsResult{}
 	if len(shares) > 0 {
 		starts = w.c.DescribeShareOffsets(ctx, shares)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/progress"
@@ -73,12 +74,7 @@ func (l *locator) translateByRecords(ctx context.Context) {
 			l.comparePendingPartitions(bctx, held)
 		}
 		todo = slices.DeleteFunc(todo, func(p *partitionPair) bool { return len(p.todo) == 0 })
-		var moved []*partitionPair
-		for _, p := range todo {
-			if p.needsRefresh {
-				moved = append(moved, p)
-			}
-		}
+		moved := lists.Filter(todo, func(p *partitionPair) bool { return p.needsRefresh })
 		if len(moved) > 0 && b.exhausted() == "" {
 			l.readLogOffsets(bctx, moved)
 			for _, p := range moved {

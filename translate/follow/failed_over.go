@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -121,11 +122,6 @@ func (g *group) changedSinceSaved(source []wire.CommittedOffset) []wire.Committe
 	})
 }
 
-func offsetsWhere(offsets []wire.CommittedOffset, matches func(wire.CommittedOffset) bool) (out []wire.CommittedOffset) {
-	for _, o := range offsets {
-		if matches(o) {
-			out = append(out, o)
-		}
-	}
-	return out
+func offsetsWhere(offsets []wire.CommittedOffset, matches func(wire.CommittedOffset) bool) []wire.CommittedOffset {
+	return lists.Filter(offsets, matches)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -225,12 +226,9 @@ func savedOffset(f *flow.Flow, e *statefile.Entry) snapshot.SavedOffset {
 
 // validTranslations returns those for a flow, unless a topic was recreated or the target may have been truncated.
 func (p *ProofFile) validTranslations(ctx context.Context, s *session.Session, f *flow.Flow) []storedTranslation {
-	var ofSource []storedTranslation
-	for _, t := range p.translations {
-		if t.flow == f.Name() && t.topicID != "" && t.topicID == f.Src.TopicID(t.Topic) {
-			ofSource = append(ofSource, t)
-		}
-	}
+	ofSource := lists.Filter(p.translations, func(t storedTranslation) bool {
+		return t.flow == f.Name() && t.topicID != "" && t.topicID == f.Src.TopicID(t.Topic)
+	})
 	return withIntactTarget(ctx, s, f, ofSource)
 }
 

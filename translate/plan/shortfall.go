@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -65,13 +66,8 @@ func (all Shortfalls) LostRecords() Shortfalls {
 	return all.where(func(s Shortfall) bool { return !s.IsWholeTopic() })
 }
 
-func (all Shortfalls) where(matches func(Shortfall) bool) (found Shortfalls) {
-	for _, s := range all {
-		if matches(s) {
-			found = append(found, s)
-		}
-	}
-	return found
+func (all Shortfalls) where(matches func(Shortfall) bool) Shortfalls {
+	return lists.Filter(all, matches)
 }
 
 // Groups returns the sorted groups, each once.

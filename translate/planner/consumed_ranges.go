@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -43,12 +44,7 @@ type EarlierConsumption struct {
 // For returns the ranges that count for a group's commit in a source topic, or nil. A commit below the offset at which
 // the group went on shows a rewind, after which the group may want the records again.
 func (all ConsumedRanges) For(target GroupInPartition, sourceTopic string, commit int64) *EarlierConsumption {
-	var ranges []ConsumedRange
-	for _, r := range all[target] {
-		if r.NextTopic == sourceTopic && r.NextOffset <= commit {
-			ranges = append(ranges, r)
-		}
-	}
+	ranges := lists.Filter(all[target], func(r ConsumedRange) bool { return r.NextTopic == sourceTopic && r.NextOffset <= commit })
 	if len(ranges) == 0 {
 		return nil
 	}

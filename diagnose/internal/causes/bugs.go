@@ -7,18 +7,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // mergeKnownBugsIntoSymptoms avoids reporting a problem twice. If other findings already describe the symptoms of a known bug, they get its KAFKA-
 // number, and the known-bug finding (MM2D-601) is dropped.
 func (e *Explainer) mergeKnownBugsIntoSymptoms() {
 	index := e.indexCandidates()
-	var kept []*candidate
-	for _, c := range e.candidates {
-		if c.finding.Code != codes.KnownBug || !e.mergeBugIntoSymptoms(index, c) {
-			kept = append(kept, c)
-		}
-	}
+	kept := lists.Filter(e.candidates, func(c *candidate) bool {
+		return c.finding.Code != codes.KnownBug || !e.mergeBugIntoSymptoms(index, c)
+	})
 	e.candidates = kept
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -115,12 +116,7 @@ func (e *Explainer) reportUnmetNeed(f *flow.Flow, cause walk.Results) *candidate
 		return nil
 	}
 	var lead *candidate
-	var reported []*candidate
-	for _, c := range e.candidates {
-		if c.subject.Flow == f && need.IsReportedBy(c.problem) {
-			reported = append(reported, c)
-		}
-	}
+	reported := lists.Filter(e.candidates, func(c *candidate) bool { return c.subject.Flow == f && need.IsReportedBy(c.problem) })
 	if len(reported) > 0 && (reported[0].finding.Severity == finding.Error || first.MayBeHarmless || first.MayBeAllowed) {
 		lead = reported[0]
 	} else {

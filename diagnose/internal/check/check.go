@@ -3,6 +3,7 @@ package check
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -77,11 +78,6 @@ func SubjectsFromRows(rows []flow.GroupPartition) []finding.Subject {
 }
 
 // RowsWhere returns the group partitions that satisfy keep, in a new slice.
-func RowsWhere(rows []flow.GroupPartition, keep func(flow.GroupPartition) bool) (out []flow.GroupPartition) {
-	for _, row := range rows {
-		if keep(row) {
-			out = append(out, row)
-		}
-	}
-	return out
+func RowsWhere(rows []flow.GroupPartition, keep func(flow.GroupPartition) bool) []flow.GroupPartition {
+	return lists.Filter(rows, keep)
 }

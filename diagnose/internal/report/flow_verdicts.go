@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // addFlowVerdicts judges each flow as the report would judge it alone, so that a broken feed need not page like a broken standby.
@@ -43,11 +44,6 @@ func verdictOfFlow(model *flow.Model, r *finding.Report, f *finding.FlowInfo) fi
 	return answer.Of(&part).Verdict(f.IsReadable && !mayHaveStopped && !f.MayLackRecords() && !hasUnknownFact(&part))
 }
 
-func where[T any](items []T, keep func(T) bool) (kept []T) {
-	for _, item := range items {
-		if keep(item) {
-			kept = append(kept, item)
-		}
-	}
-	return kept
+func where[T any](items []T, keep func(T) bool) []T {
+	return lists.Filter(items, keep)
 }

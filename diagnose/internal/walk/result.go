@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -93,13 +94,8 @@ func (rs Results) In(state State) Results {
 	return rs.where(func(r Result) bool { return r.State == state })
 }
 
-func (rs Results) where(holds func(Result) bool) (kept Results) {
-	for _, r := range rs {
-		if holds(r) {
-			kept = append(kept, r)
-		}
-	}
-	return kept
+func (rs Results) where(holds func(Result) bool) Results {
+	return lists.Filter(rs, holds)
 }
 
 // Summary returns sentences, each after ". ", on what is ruled out and what is not. A kind of need is ruled out only if

@@ -3,6 +3,8 @@ package access
 import (
 	"cmp"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 const everyone = "User:*"
@@ -63,13 +65,8 @@ type Gap struct {
 // Gaps are sorted by principal.
 type Gaps []Gap
 
-func (gaps Gaps) Where(holds func(Gap) bool) (kept Gaps) {
-	for _, g := range gaps {
-		if holds(g) {
-			kept = append(kept, g)
-		}
-	}
-	return kept
+func (gaps Gaps) Where(holds func(Gap) bool) Gaps {
+	return lists.Filter(gaps, holds)
 }
 
 func (gaps Gaps) Needed() Gaps { return gaps.Where(func(g Gap) bool { return g.IsNeeded }) }

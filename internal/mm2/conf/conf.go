@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -167,13 +168,7 @@ func (d *Deployment) Flow(name string) (*Flow, bool) {
 }
 
 func (d *Deployment) EnabledFlows() []*Flow {
-	var out []*Flow
-	for _, f := range d.Flows {
-		if f.Enabled {
-			out = append(out, f)
-		}
-	}
-	return out
+	return lists.Filter(d.Flows, func(f *Flow) bool { return f.Enabled })
 }
 
 // AdminClientSettings returns the connection settings (bootstrap.servers, security.protocol, sasl.*, ssl.*) of MirrorMaker 2's admin client for a

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -35,13 +36,9 @@ func (c ValueConstraint) InRange(n float64) bool { return !(n < c.Min) && !(c.Ma
 
 // ValueConstraints returns the value constraints of a setting in release v, or in all releases since 2.7.0 for the zero version.
 func ValueConstraints(key string, v mm2.Version) []ValueConstraint {
-	var out []ValueConstraint
-	for _, c := range constraintsByKey()[key] {
-		if v.IsZero() || inVersionRange(v, c.Since, c.Before) {
-			out = append(out, c)
-		}
-	}
-	return out
+	return lists.Filter(constraintsByKey()[key], func(c ValueConstraint) bool {
+		return v.IsZero() || inVersionRange(v, c.Since, c.Before)
+	})
 }
 
 // constraintsByKey holds the ConfigDef validators of 2.8.2, 3.4.0, 3.6.2, 3.9.1, 4.1.1 and 4.3.1, extracted by reflection. In 2.8.2, compression.type

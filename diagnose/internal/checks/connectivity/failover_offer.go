@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -42,13 +43,10 @@ func signOfFailover(f *flow.Flow) string {
 }
 
 // flowsFrom returns the flows that lead from the lost cluster to a working one.
-func flowsFrom(model *flow.Model, lost *flow.Cluster) (flows []*flow.Flow) {
-	for _, f := range model.Flows {
-		if f.Source == lost.Alias && f.Dst.ConnectionFailure == nil && model.OutageOf(f.Dst) == nil {
-			flows = append(flows, f)
-		}
-	}
-	return flows
+func flowsFrom(model *flow.Model, lost *flow.Cluster) []*flow.Flow {
+	return lists.Filter(model.Flows, func(f *flow.Flow) bool {
+		return f.Source == lost.Alias && f.Dst.ConnectionFailure == nil && model.OutageOf(f.Dst) == nil
+	})
 }
 
 // standbyFlowsFrom returns the flows along which the lost cluster's groups may fail over. There is none once they have left by one.

@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -71,18 +71,15 @@ func precedeReplication(row flow.GroupPartition, dropped loss.Count) bool {
 
 // unconsumedHoles returns the holes between replicated records that may hold some which the group has yet to consume. It
 // leaves out those that a failover explains.
-func unconsumedHoles(row flow.GroupPartition) (holes []loss.Hole) {
+func unconsumedHoles(row flow.GroupPartition) []loss.Hole {
 	committed := row.SourceOffset().ValueOr(-1)
 	if committed < 0 || row.ActiveOnTarget() {
 		return nil
 	}
 	all := offsetbounds.HolesOf(row)
-	for _, h := range all.All {
-		if h.Source.End > committed && h.Target.End > 0 && h.Unexplained() > all.LeftBehind.OffsetsIn(h) {
-			holes = append(holes, h)
-		}
-	}
-	return holes
+	return lists.Filter(all.All, func(h loss.Hole) bool {
+		return h.Source.End > committed && h.Target.End > 0 && h.Unexplained() > all.LeftBehind.OffsetsIn(h)
+	})
 }
 
 func droppedUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {

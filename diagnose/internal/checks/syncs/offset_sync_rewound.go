@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -97,13 +98,10 @@ func IsBehindRewind(row flow.GroupPartition) bool {
 	return !exists || IsGroupAffectedBySyncRewind(row, r) || r.unconsumedRepeats(row) > 0
 }
 
-func (r syncRewind) affectedRows() (out []flow.GroupPartition) {
-	for _, row := range r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part) {
-		if IsGroupAffectedBySyncRewind(row, r) && !r.costsFewDuplicates(row) {
-			out = append(out, row)
-		}
-	}
-	return out
+func (r syncRewind) affectedRows() []flow.GroupPartition {
+	return lists.Filter(r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part), func(row flow.GroupPartition) bool {
+		return IsGroupAffectedBySyncRewind(row, r) && !r.costsFewDuplicates(row)
+	})
 }
 
 // costsFewDuplicates holds after an ordinary crash for a group that has a safe offset, and has hardly consumed since.

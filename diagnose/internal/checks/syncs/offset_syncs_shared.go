@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -32,12 +33,9 @@ type sharedTopic struct {
 }
 
 func findSharedTopic(f *flow.Flow) check.Problem {
-	var rewound []snapshot.PartitionSyncs
-	for _, p := range f.Syncs.OrZero().Partitions {
-		if p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters && !isWrittenBySeveralConnectors(f, p.Topic) {
-			rewound = append(rewound, p)
-		}
-	}
+	rewound := lists.Filter(f.Syncs.OrZero().Partitions, func(p snapshot.PartitionSyncs) bool {
+		return p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters && !isWrittenBySeveralConnectors(f, p.Topic)
+	})
 	if rewound == nil {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -72,11 +73,7 @@ func changedGroups(f *flow.Flow) (out []string) {
 	if before == nil || !f.AssignedGroups.Known() || !before.AssignedGroups.Known() {
 		return nil
 	}
-	for _, g := range f.AssignedGroups.OrZero().Groups {
-		if !before.CheckpointTaskHasGroup(g) {
-			out = append(out, g)
-		}
-	}
+	out = lists.Filter(f.AssignedGroups.OrZero().Groups, func(g string) bool { return !before.CheckpointTaskHasGroup(g) })
 	for _, g := range before.AssignedGroups.OrZero().Groups {
 		if !f.CheckpointTaskHasGroup(g) {
 			out = append(out, g)

@@ -1,0 +1,13 @@
+// Package lists has the operations on slices that package slices lacks. A list that would be empty is nil, as after a loop that
+// appends nothing.
+package lists
+
+// Filter returns the items that satisfy keep, in a new list.
+func Filter[S ~[]E, E any](items S, keep func(E) bool) (kept S) {
+	for _, item := range items {
+		if keep(item) {
+			kept = append(kept, item)
+		}
+	}
+	return kept
+}
