@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -111,10 +112,7 @@ func (p *printer) printChain(v chainView) {
 	for _, l := range v.Links { // indented, or an ASCII mark would look like a verdict
 		p.printCellsAndNote("  "+p.mark(l.Mark())+" "+term.PadRight(l.Name, nameWidth)+offsets(l), l.Note)
 	}
-	var parts []string
-	for _, part := range v.Parts {
-		parts = append(parts, part.Change+"\u00a0"+part.Text)
-	}
+	parts := lists.Map(v.Parts, func(part partView) string { return part.Change + "\u00a0" + part.Text })
 	if len(parts) > 0 {
 		p.HangingIndent("  ", 2, "Between the commits: "+strings.Join(parts, "; "))
 	}

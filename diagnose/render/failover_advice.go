@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // FailoverAdviceIn returns the failover that a finding offers, or the step after one, as text and a command, or "".
@@ -14,10 +15,7 @@ func FailoverAdviceIn(fd *finding.Finding) string {
 	}
 	var advice []string
 	for _, fix := range fd.Fixes {
-		var commands []string
-		for _, step := range fix.Steps {
-			commands = append(commands, step.Command)
-		}
+		commands := lists.Map(fix.Steps, func(step finding.FixStep) string { return step.Command })
 		if len(commands) > 0 { // the fix for the connection itself has no steps
 			advice = append(advice, fix.Text+" Run: "+strings.Join(commands, " and "))
 		}

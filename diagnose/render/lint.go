@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -87,10 +88,7 @@ func (b lintBlock) causes() string {
 		}
 		alike[statement] = append(alike[statement], f)
 	}
-	var texts []string
-	for _, statement := range statements {
-		texts = append(texts, alike[statement].sharedCause())
-	}
+	texts := lists.Map(statements, func(statement string) string { return alike[statement].sharedCause() })
 	return strings.Join(texts, " ")
 }
 

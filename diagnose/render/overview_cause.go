@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -166,7 +167,7 @@ func (p *printer) describeDoubt() string {
 }
 
 // describeUnknownStages returns each reason once, with the stages that it keeps open.
-func (p *printer) describeUnknownStages() (texts []string) {
+func (p *printer) describeUnknownStages() []string {
 	var reasons []string
 	stagesOf := map[string][]string{}
 	for i := range p.report.Stages {
@@ -176,10 +177,7 @@ func (p *printer) describeUnknownStages() (texts []string) {
 			reasons, stagesOf[reason] = appendUnique(reasons, reason), appendUnique(stagesOf[reason], name)
 		}
 	}
-	for _, reason := range reasons {
-		texts = append(texts, strings.Join(stagesOf[reason], ", ")+": "+reason)
-	}
-	return texts
+	return lists.Map(reasons, func(reason string) string { return strings.Join(stagesOf[reason], ", ") + ": " + reason })
 }
 
 // sayStopBesideLead comes before the cause, because a stop would explain much, and defeat most fixes.

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
@@ -164,10 +165,7 @@ func GrantOnClustersFixes(text string, all ...ACLGrant) []Fix {
 	byTool, byOperator := Fix{Mode: mm2.ModeKafka, Text: text}, Fix{Mode: mm2.ModeStrimzi}
 	var aliases []string
 	for _, g := range all {
-		var rules []string
-		for _, grant := range grants(slices.Concat(g.Missing, g.Untested)) {
-			rules = append(rules, grant.KafkaUserRule())
-		}
+		rules := lists.Map(grants(slices.Concat(g.Missing, g.Untested)), acl.Grant.KafkaUserRule)
 		user := acl.KafkaUserName(g.Principal)
 		if len(all) > 1 {
 			user += " of " + g.Cluster.Alias

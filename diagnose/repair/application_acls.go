@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -33,10 +34,7 @@ const maxResourcesPerCommand = 100
 func grantSteps(c *flow.Cluster, own access.Gaps) (steps []Step) {
 	principal := own[0].Principal
 	for _, alike := range groupBy(grantsOf(own), func(g acl.Grant) string { return fmt.Sprint(g.Operations, g.Prefixed) }) {
-		var resources []acl.Resource
-		for _, g := range alike {
-			resources = append(resources, g.Resource)
-		}
+		resources := lists.Map(alike, func(g acl.Grant) acl.Resource { return g.Resource })
 		for part := range slices.Chunk(resources, maxResourcesPerCommand) {
 			steps = append(steps, grantStep(c, principal, alike[0].Operations, part...))
 		}
@@ -46,11 +44,8 @@ func grantSteps(c *flow.Cluster, own access.Gaps) (steps []Step) {
 
 func grantsOf(gaps access.Gaps) []acl.Grant { return grants(operationsOf(gaps)) }
 
-func operationsOf(gaps access.Gaps) (operations []access.Operation) {
-	for _, g := range gaps {
-		operations = append(operations, g.Operation)
-	}
-	return operations
+func operationsOf(gaps access.Gaps) []access.Operation {
+	return lists.Map(gaps, func(g access.Gap) access.Operation { return g.Operation })
 }
 
 var cautionTexts = map[access.Caution]string{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -100,10 +101,7 @@ func (d connect) setOnConnector(changes []settingChange) finding.FixStep {
 
 func (d connect) expectUnchanged(changes []settingChange) (checks shell.Sequence) {
 	for _, change := range changes {
-		var accepted []string
-		for _, value := range d.expectedValues(change) {
-			accepted = append(accepted, finding.JSONText(value))
-		}
+		accepted := lists.Map(d.expectedValues(change), func(value string) string { return finding.JSONText(value) })
 		if len(accepted) > 0 {
 			subject, read := change.name+" of "+d.ConnectorName(change.connector), d.curl("", change.connector, "/config")
 			_, undoRestoresIt := change.previousValue()
@@ -276,11 +274,8 @@ func (d connect) stopAndAwait(connector string, isDone condition) shell.Statemen
 	return chain(shell.DoneIf(d.isStopped(connector)), save, d.send("-X DELETE", connector, ""), wait)
 }
 
-func (d connect) stopped(connectors []string) (conditions []condition) {
-	for _, connector := range connectors {
-		conditions = append(conditions, d.isStopped(connector))
-	}
-	return conditions
+func (d connect) stopped(connectors []string) []condition {
+	return lists.Map(connectors, d.isStopped)
 }
 
 // hasNoTasks is enough after PUT /stop, which answers only when the stop is stored.

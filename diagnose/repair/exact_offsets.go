@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -150,11 +151,8 @@ func translateBatches(f *flow.Flow, rows []flow.GroupPartition) [][]flow.GroupPa
 func groupOfRow(row flow.GroupPartition) string { return row.Group }
 func topicOfRow(row flow.GroupPartition) string { return row.Topic }
 
-func distinct(rows []flow.GroupPartition, name func(flow.GroupPartition) string) (names []string) {
-	for _, same := range groupBy(rows, name) {
-		names = append(names, name(same[0]))
-	}
-	return names
+func distinct(rows []flow.GroupPartition, name func(flow.GroupPartition) string) []string {
+	return lists.Map(groupBy(rows, name), func(same []flow.GroupPartition) string { return name(same[0]) })
 }
 
 // AllGroupsOnPartitions returns a GroupPartition for every group that consumes one of the given partitions.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -56,7 +57,7 @@ func sharingPlace(all []Fix, own int) (parts []Fix) {
 }
 
 // places returns none for a fix that cannot be joined with another.
-func (fix Fix) places() (places []place) {
+func (fix Fix) places() []place {
 	f := fix.Flow
 	if f == nil || fix.If != (gate.Condition{}) || len(fix.Effects) > 0 {
 		return nil
@@ -73,10 +74,7 @@ func (fix Fix) places() (places []place) {
 	case mode == mm2.ModeDedicated, mode == mm2.ModeStrimzi:
 		return []place{{flow: f.Name()}}
 	}
-	for _, connector := range e.connectors() {
-		places = append(places, place{flow: f.Name(), connector: connector})
-	}
-	return places
+	return lists.Map(e.connectors(), func(connector string) place { return place{flow: f.Name(), connector: connector} })
 }
 
 // isRewind reports whether the fix is still as RewindFix has made it.
@@ -85,10 +83,7 @@ func (fix Fix) isRewind() bool {
 }
 
 func joinRewinds(parts []Fix) (Fix, bool) {
-	var rows []flow.GroupPartition
-	for _, part := range parts {
-		rows = append(rows, part.rewound...)
-	}
+	rows := lists.FlatMap(parts, func(part Fix) []flow.GroupPartition { return part.rewound })
 	return RewindFix(parts[0].Flow, rows), true
 }
 

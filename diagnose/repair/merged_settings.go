@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -15,10 +16,7 @@ import (
 type mergedSettingsStep []ConfigStep
 
 func (s mergedSettingsStep) plan(m *flowModel) action {
-	var changes []settingChange
-	for _, step := range s {
-		changes = append(changes, step.changes(m)...)
-	}
+	changes := lists.FlatMap(s, func(step ConfigStep) []settingChange { return step.changes(m) })
 	if len(changes) == 0 {
 		return action{}
 	}
@@ -31,11 +29,8 @@ func (s mergedSettingsStep) apply(m *flowModel) {
 	}
 }
 
-func (s mergedSettingsStep) effects(m *flowModel) (effects []gate.Effect) {
-	for _, step := range s {
-		effects = append(effects, step.effects(m)...)
-	}
-	return effects
+func (s mergedSettingsStep) effects(m *flowModel) []gate.Effect {
+	return lists.FlatMap(s, func(step ConfigStep) []gate.Effect { return step.effects(m) })
 }
 
 // mergeSettings takes steps that were each made for the flow's present settings. It reports false if two give one setting

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -166,11 +167,8 @@ func (f topicFilter) passing(topics []string) []string {
 // topicFilters are the filters of all source connectors of a flow.
 type topicFilters []topicFilter
 
-func (m *flowModel) topicFilters() (filters topicFilters) {
-	for _, own := range m.perConnector(flow.SourceConnectorClass) {
-		filters = append(filters, own.topicFilter())
-	}
-	return filters
+func (m *flowModel) topicFilters() topicFilters {
+	return lists.Map(m.perConnector(flow.SourceConnectorClass), (*flowModel).topicFilter)
 }
 
 // passing returns those of the topics that are known to pass any of the filters.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
@@ -190,11 +191,8 @@ func (d mskConnect) recreationWarning(deleted []string) string {
 		"its worker configuration sets offset.storage.topic to the topic that it uses now."
 }
 
-func (d mskConnect) stopped(connectors []string) (conditions []condition) {
-	for _, connector := range connectors {
-		conditions = append(conditions, d.isDeleted(connector))
-	}
-	return conditions
+func (d mskConnect) stopped(connectors []string) []condition {
+	return lists.Map(connectors, d.isDeleted)
 }
 
 func (d mskConnect) isDeleted(connector string) condition {

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -387,9 +388,6 @@ func matcher(list string) func(topic string) bool {
 	return func(topic string) bool { return err == nil && filter.Decide(topic).Passes() }
 }
 
-func literalPatterns(topics []string) (out []string) {
-	for _, topic := range topics {
-		out = append(out, LiteralPattern(topic))
-	}
-	return out
+func literalPatterns(topics []string) []string {
+	return lists.Map(topics, LiteralPattern)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -29,11 +30,8 @@ func (m *flowModel) resolve(step Step) Step {
 }
 
 // perConnector returns the model of each connector of a class.
-func (m *flowModel) perConnector(class string) (each []*flowModel) {
-	for _, own := range m.PerConnector(class) {
-		each = append(each, m.model.of(own))
-	}
-	return each
+func (m *flowModel) perConnector(class string) []*flowModel {
+	return lists.Map(m.PerConnector(class), func(own *flow.Flow) *flowModel { return m.model.of(own) })
 }
 
 // independentSteps act on different connectors, so none needs to see the effect of another.

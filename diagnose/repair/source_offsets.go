@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -49,10 +50,7 @@ const (
 )
 
 func deleteSourceOffsetsText(partitions []sourcePartition) string {
-	var topics []string
-	for _, p := range partitions {
-		topics = append(topics, p.Topic)
-	}
+	topics := lists.Map(partitions, func(p sourcePartition) string { return p.Topic })
 	return "delete the stored source offsets of " + flow.JoinTruncated(slices.Compact(topics), 3)
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 )
 
@@ -80,10 +81,7 @@ func feed(file shell.File, command string) shell.Statement {
 
 // expectOneOf keeps a script from overwriting a value that somebody has set since the diagnosis. read prints the value.
 func expectOneOf(subject, read string, accepted ...string) shell.Expect {
-	var alternatives []string
-	for _, value := range accepted {
-		alternatives = append(alternatives, "${now//, /,} == "+shell.Quote(compactList(value)))
-	}
+	alternatives := lists.Map(accepted, func(value string) string { return "${now//, /,} == " + shell.Quote(compactList(value)) })
 	return expectUnchanged(subject, read, alternatives)
 }
 

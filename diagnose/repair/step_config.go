@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -121,10 +122,7 @@ func (m *flowModel) isSetOnConnector(key settingKey) bool {
 
 // settingNames names the changed settings in the title of a step.
 func settingNames(changes []settingChange) string {
-	var names []string
-	for _, change := range onePerName(changes) {
-		names = append(names, change.name)
-	}
+	names := lists.Map(onePerName(changes), func(change settingChange) string { return change.name })
 	return flow.JoinTruncated(names, 2)
 }
 
@@ -141,10 +139,7 @@ func jsonFragment(values finding.NamedValues) (lines []string) {
 }
 
 func alreadySetNote(values finding.NamedValues) string {
-	var settings []string
-	for _, v := range values {
-		settings = append(settings, fmt.Sprintf("%s=%v", v.Name, v.Value))
-	}
+	settings := lists.Map(values, func(v snapshot.NameValue) string { return fmt.Sprintf("%s=%v", v.Name, v.Value) })
 	return "The configuration that mm2doctor read already has " + strings.Join(settings, ", ") + "."
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
@@ -199,13 +200,10 @@ func withRestoreOfTargetOffsets(instruction finding.FixStep, rows ...flow.GroupP
 
 // DeleteTargetOffsetsSteps returns one step per group and topic that deletes the target offsets of the given partitions
 // only.
-func DeleteTargetOffsetsSteps(rows []flow.GroupPartition) (steps []Step) {
+func DeleteTargetOffsetsSteps(rows []flow.GroupPartition) []Step {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool { return row.TargetOffset().Absent() })
 	groupAndTopic := func(row flow.GroupPartition) [2]string { return [2]string{row.Group, row.TargetTopicName} }
-	for _, ofTopic := range groupBy(rows, groupAndTopic) {
-		steps = append(steps, deleteOffsetsStep(ofTopic))
-	}
-	return steps
+	return lists.Map(groupBy(rows, groupAndTopic), func(ofTopic []flow.GroupPartition) Step { return deleteOffsetsStep(ofTopic) })
 }
 
 // DeleteTargetOffsetsFix returns a fix that deletes target offsets so that MirrorMaker 2 commits them again. It would

@@ -12,6 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // ACL resource types, as named in the Kafka protocol.
@@ -136,10 +137,7 @@ func (g Grant) strimziRule(quote func(string) string) (resource []string, operat
 	if g.Kind != kindCluster {
 		resource = append(resource, "name: "+quote(g.Name), "patternType: "+pattern)
 	}
-	var names []string
-	for _, operation := range g.Operations {
-		names = append(names, camelCase(operation))
-	}
+	names := lists.Map(g.Operations, camelCase)
 	return resource, "operations: [" + strings.Join(names, ", ") + "]"
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
@@ -60,10 +61,7 @@ func readTopicIndex(ctx context.Context, c *wire.Client) (topicIndex, error) {
 	if err != nil {
 		return topicIndex{}, err
 	}
-	var names []string
-	for _, t := range md.Topics {
-		names = append(names, t.Name)
-	}
+	names := lists.Map(md.Topics, func(t wire.Topic) string { return t.Name })
 	index := newTopicIndex(names)
 	index.metadata = *md
 	return index, nil
@@ -187,10 +185,7 @@ func hiddenTopicsWarning(ctx context.Context, c *wire.Client, alias string) []sn
 // resolveAliases sets SourceAlias and TargetAlias. If several flows match and the user gave no source alias, it reports a problem instead.
 func (d *DiscoveryResult) resolveAliases() {
 	if len(d.Flows) > 1 && d.SourceAlias == "" {
-		var as []string
-		for _, fl := range d.Flows {
-			as = append(as, fl.Source)
-		}
+		as := lists.Map(d.Flows, func(fl snapshot.Flow) string { return fl.Source })
 		d.Problems = append(d.Problems, snapshot.UnresolvedFlow{
 			Code: int(codes.FlowNotFound),
 			Slug: slugs.FlowNotFound,

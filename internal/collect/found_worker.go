@@ -5,6 +5,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -72,9 +73,7 @@ func withStates(connectors []MirrorConnector, states statusRecords) []MirrorConn
 
 // namesOf returns the names of a flow's source connectors, or of its checkpoint connectors.
 func namesOf(f *snapshot.Flow, class string) (names []string) {
-	for _, connector := range f.EffectiveConfigs().SeveralOf(class) {
-		names = append(names, connector.Name)
-	}
+	names = lists.Map(f.EffectiveConfigs().SeveralOf(class), func(connector snapshot.NamedConnector) string { return connector.Name })
 	switch {
 	case len(names) > 0:
 		return names

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -109,10 +110,7 @@ func compactedAmong(ctx context.Context, topics []topiccache.Topic) []topiccache
 	if len(topics) == 0 {
 		return nil
 	}
-	var names []string
-	for _, t := range topics {
-		names = append(names, t.Name)
-	}
+	names := lists.Map(topics, func(t topiccache.Topic) string { return t.Name })
 	configs := topics[0].Client.DescribeTopicConfigs(ctx, names, "cleanup.policy")
 	isCompact := func(e wire.ConfigEntry) bool {
 		return e.Name == "cleanup.policy" && e.Value != nil && strings.Contains(*e.Value, "compact")

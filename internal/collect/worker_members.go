@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -105,9 +106,6 @@ func (m connectMembers) correct(t snapshot.TaskStatus, asked snapshot.ConnectorS
 	return t
 }
 
-func statesOf(connectors []MirrorConnector) (states []snapshot.TaskStatus) {
-	for _, m := range connectors {
-		states = append(states, m.Status...)
-	}
-	return states
+func statesOf(connectors []MirrorConnector) []snapshot.TaskStatus {
+	return lists.FlatMap(connectors, func(m MirrorConnector) []snapshot.TaskStatus { return m.Status })
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/agnivade/levenshtein"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // SimilarNames returns up to three names similar to typed, closest first, for "did you mean" suggestions.
@@ -28,9 +30,5 @@ func SimilarNames(names []string, typed string) []string {
 	slices.SortFunc(cs, func(a, b cand) int {
 		return cmp.Or(a.d-b.d, strings.Compare(a.name, b.name))
 	})
-	var out []string
-	for _, c := range cs[:min(3, len(cs))] {
-		out = append(out, c.name)
-	}
-	return out
+	return lists.Map(cs[:min(3, len(cs))], func(c cand) string { return c.name })
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -57,7 +58,7 @@ func measureCheckpointRound(f *Flow) CheckpointRound {
 }
 
 // checkpointTimesInLogOrder returns the time of each group's last checkpoint.
-func (f *Flow) checkpointTimesInLogOrder() (times []int64) {
+func (f *Flow) checkpointTimesInLogOrder() []int64 {
 	byOffset := func(a, b snapshot.Checkpoint) int {
 		return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Time, b.Time))
 	}
@@ -66,8 +67,5 @@ func (f *Flow) checkpointTimesInLogOrder() (times []int64) {
 		last = append(last, slices.MaxFunc(checkpoints, byOffset))
 	}
 	slices.SortFunc(last, byOffset)
-	for _, c := range last {
-		times = append(times, c.Time)
-	}
-	return times
+	return lists.Map(last, func(c snapshot.Checkpoint) int64 { return c.Time })
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -23,15 +24,12 @@ func (s Settings) effective() snapshot.ConnectorConfigs {
 }
 
 // ofEach returns the settings of each connector of a class.
-func (s Settings) ofEach(class string) (each []Settings) {
+func (s Settings) ofEach(class string) []Settings {
 	several := s.effective().SeveralOf(class)
 	if len(several) == 0 {
 		return []Settings{s}
 	}
-	for _, connector := range several {
-		each = append(each, s.withOnly(class, connector.Name))
-	}
-	return each
+	return lists.Map(several, func(connector snapshot.NamedConnector) Settings { return s.withOnly(class, connector.Name) })
 }
 
 func (s Settings) withOnly(class, name string) Settings {

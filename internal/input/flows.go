@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -66,10 +67,7 @@ func (l *LoadedFiles) SelectedFlows() ([]*conf.Flow, *snapshot.UnresolvedFlow, e
 		f, ok := l.Deployment.Flow(name)
 		switch {
 		case !ok:
-			var all []string
-			for _, x := range l.Deployment.Flows {
-				all = append(all, x.Name())
-			}
+			all := lists.Map(l.Deployment.Flows, (*conf.Flow).Name)
 			return nil, nil, NewUnknownFlowError(name, l.MainFileName, all)
 		case !f.Enabled && f.StrimziMirror != nil:
 			at := fmt.Sprintf("spec.mirrors[%d]", f.StrimziMirror.Index)
@@ -143,10 +141,7 @@ func NewUnknownFlowError(name, where string, all []string) error {
 	}
 	what := "It defines no flows."
 	if len(all) > 0 {
-		var flags []string
-		for _, f := range all {
-			flags = append(flags, "--flow "+finding.ShellQuote(FormatFlowFlag(f)))
-		}
+		flags := lists.Map(all, func(f string) string { return "--flow " + finding.ShellQuote(FormatFlowFlag(f)) })
 		what = "Use " + strings.Join(flags, " or ")
 	}
 	return problem.Usagef("there is no flow %s in %s. %s", FormatFlowFlag(name), where, what)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
@@ -76,10 +77,7 @@ func readResourceStatus(ctx context.Context, r *kube.Resource) assemble.LabeledF
 const maxParallelLogs = 4
 
 func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod) []assemble.LabeledFile {
-	var list []kube.Log
-	for _, p := range pods {
-		list = append(list, p.Logs()...)
-	}
+	list := lists.FlatMap(pods, kube.Pod.Logs)
 	files := make([]assemble.LabeledFile, len(list))
 	var readers errgroup.Group
 	readers.SetLimit(maxParallelLogs)

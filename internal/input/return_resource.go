@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kube"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
@@ -108,9 +109,7 @@ func (l *LoadedFiles) AllResources() []*kube.Resource {
 
 // resourceNames returns the names of all resources that mm2doctor asks for, whether or not they exist.
 func (l *LoadedFiles) resourceNames() (names []string) {
-	for _, r := range l.Resources {
-		names = append(names, r.Metadata.Name)
-	}
+	names = lists.Map(l.Resources, func(r *kube.Resource) string { return r.Metadata.Name })
 	for _, back := range l.ReturnResources {
 		if _, name, _ := strings.Cut(back.Reference, "/"); !slices.Contains(names, name) {
 			names = append(names, name)

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // logLines is how many lines are read from the end of each log. MirrorMaker 2 writes about 1,000 lines of settings at
@@ -72,10 +74,7 @@ func (r *Resource) Pods(ctx context.Context) ([]Pod, error) {
 	if err := json.Unmarshal(text, &list); err != nil {
 		return nil, &Error{Action: action, Message: "kubectl did not print a list of pods", Fix: r.Client.connectionAdvice()}
 	}
-	var pods []Pod
-	for _, p := range list.Items {
-		pods = append(pods, p.stateOf(r.Metadata.Name+"-mirrormaker2"))
-	}
+	pods := lists.Map(list.Items, func(p podObject) Pod { return p.stateOf(r.Metadata.Name + "-mirrormaker2") })
 	return pods, nil
 }
 

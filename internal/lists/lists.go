@@ -11,3 +11,19 @@ func Filter[S ~[]E, E any](items S, keep func(E) bool) (kept S) {
 	}
 	return kept
 }
+
+// Map returns the result of convert for each item.
+func Map[E, R any](items []E, convert func(E) R) (results []R) {
+	for _, item := range items {
+		results = append(results, convert(item))
+	}
+	return results
+}
+
+// FlatMap concatenates the results of expand for each item.
+func FlatMap[E, R any](items []E, expand func(E) []R) (results []R) {
+	for _, item := range items {
+		results = append(results, expand(item)...)
+	}
+	return results
+}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/docs"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // Guide returns a page other than that of a code, and whether it exists. It takes the file name without its folder, such
@@ -38,11 +39,8 @@ func GuidePaths() []string {
 	return slices.SortedFunc(maps.Values(guidePathsByName()), byName)
 }
 
-func guideNames() (names []string) {
-	for _, file := range GuidePaths() {
-		names = append(names, nameOfFile(file))
-	}
-	return names
+func guideNames() []string {
+	return lists.Map(GuidePaths(), nameOfFile)
 }
 
 func nameOfFile(file string) string { return strings.TrimSuffix(path.Base(file), ".md") }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/docs"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 const (
@@ -57,10 +58,7 @@ func FindingCodes() []string {
 	if err != nil {
 		return nil // cannot happen: the directory is compiled in
 	}
-	var codes []string
-	for _, e := range entries {
-		codes = append(codes, strings.TrimSuffix(e.Name(), ".md"))
-	}
+	codes := lists.Map(entries, func(e fs.DirEntry) string { return strings.TrimSuffix(e.Name(), ".md") })
 	slices.Sort(codes)
 	return codes
 }

@@ -1,6 +1,10 @@
 package mm2
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+)
 
 // TranslationGenerationSet is a bit set of MirrorMaker 2's offset translation algorithms (Gen24 to Gen371). The zero value is the empty set.
 type TranslationGenerationSet uint8
@@ -50,10 +54,7 @@ func (s TranslationGenerationSet) SingleMember() (TranslationGeneration, bool) {
 }
 
 func (s TranslationGenerationSet) String() string {
-	var out []string
-	for _, g := range s.All() {
-		out = append(out, g.String())
-	}
+	out := lists.Map(s.All(), TranslationGeneration.String)
 	if out == nil {
 		return "none"
 	}

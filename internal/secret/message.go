@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // A message may quote JSON that holds JSON, and each level adds backslashes. Some encoders also write quotes and "=" as
@@ -45,10 +46,7 @@ func MaskMessage(text string) string {
 	if strings.Contains(text, "curl") {
 		text = loginOfCurl.ReplaceAllString(text, "${1}"+Mask)
 	}
-	var values []span
-	for _, setting := range findSettings(text) {
-		values = append(values, setting.span)
-	}
+	values := lists.Map(findSettings(text), func(setting quotedSetting) span { return setting.span })
 	if text = maskSpans(text, values); strings.Contains(text, "@") {
 		text = loginInURL.ReplaceAllString(text, "${1}"+Mask+"@")
 	}

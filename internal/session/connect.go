@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -173,10 +174,7 @@ func explainMissingFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnector
 			Fix:   "Specify the Connect cluster that runs MirrorSourceConnector and MirrorCheckpointConnector.",
 		}, nil
 	}
-	var names []string
-	for _, m := range ms {
-		names = append(names, m.SourceAlias()+"->"+m.TargetAlias())
-	}
+	names := lists.Map(ms, func(m collect.MirrorConnector) string { return m.SourceAlias() + "->" + m.TargetAlias() })
 	return snapshot.UnresolvedFlow{}, input.NewUnknownFlowError(strings.Join(inputs.Flows, ", "), where, names)
 }
 

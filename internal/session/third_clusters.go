@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -60,14 +61,11 @@ func (s *Session) ConfiguredModel() *flow.Model {
 }
 
 // ListedClusters returns the aliases under clusters in an mm2.properties, in their order. It is nil for any other input.
-func (s *Session) ListedClusters() (aliases []string) {
+func (s *Session) ListedClusters() []string {
 	if s.deployment == nil || len(s.deployment.inputs.Strimzi) > 0 {
 		return nil
 	}
-	for _, c := range s.deployment.inputs.Deployment.Clusters {
-		aliases = append(aliases, c.Alias)
-	}
-	return aliases
+	return lists.Map(s.deployment.inputs.Deployment.Clusters, func(c conf.Cluster) string { return c.Alias })
 }
 
 // HasClusterBeside reports whether the input has one of two clusters, and also a third.

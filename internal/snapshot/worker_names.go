@@ -3,6 +3,7 @@ package snapshot
 import (
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -23,11 +24,8 @@ func (f *Flow) WorkerName(name mm2.WorkerName) string {
 }
 
 // StorageTopics returns the names of the worker's three topics.
-func (f *Flow) StorageTopics() (names []string) {
-	for _, topic := range mm2.StorageTopics {
-		names = append(names, f.WorkerName(topic))
-	}
-	return names
+func (f *Flow) StorageTopics() []string {
+	return lists.Map(mm2.StorageTopics, f.WorkerName)
 }
 
 // Name returns the worker's group id or a storage topic, or "" if it is unknown. The settings include the defaults.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 const batchedOffsetQueries = 2 * maxPartitionsPerListOffsets
@@ -76,10 +77,7 @@ func (c *Client) ListOffsetsBatched(ctx context.Context, queries ...ListOffsetsQ
 	call := offsetsCall{queries, make(chan []ListedOffset, 1)}
 	key := queueKey{ctx, c.cachedLeader(kafka.TopicPartition{Topic: queries[0].Topic, Partition: queries[0].Partition})}
 	c.offsetsCalls.add(key, call, c.lingerTime(), len(queries), batchedOffsetQueries, func(calls []offsetsCall, _ func()) {
-		var all []ListOffsetsQuery
-		for _, x := range calls {
-			all = append(all, x.queries...)
-		}
+		all := lists.FlatMap(calls, func(x offsetsCall) []ListOffsetsQuery { return x.queries })
 		results := c.ListOffsets(ctx, all)
 		for _, x := range calls {
 			n := len(x.queries)

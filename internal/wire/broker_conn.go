@@ -13,6 +13,8 @@ import (
 
 	"github.com/segmentio/kafka-go/sasl"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // brokerConn wraps a broker connection held by kafka-go's Transport.
@@ -170,10 +172,7 @@ func (c *brokerConn) queueResponse(resp kmsg.Response, version int16) {
 // transmit writes Client's own requests directly to the connection. A broker answers them in this order.
 func (c *brokerConn) transmit(clientID string, requests ...kmsg.Request) error {
 	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID(clientID))
-	var frames []byte
-	for _, req := range requests {
-		frames = append(frames, formatter.AppendRequest(nil, req, correlationID)...)
-	}
+	frames := lists.FlatMap(requests, func(req kmsg.Request) []byte { return formatter.AppendRequest(nil, req, correlationID) })
 	_, err := c.Conn.Write(frames)
 	return err
 }

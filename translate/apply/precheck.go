@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -153,11 +154,8 @@ func (j *groupJob) hasPendingWork() bool {
 // an offset.
 func (j *groupJob) isUnsetShareOffset(o LiveOffset) bool { return j.isShareGroup() && o.Offset < 0 }
 
-func targetGroupIDs(js []*groupJob) (out []string) {
-	for _, j := range js {
-		out = append(out, j.group)
-	}
-	return out
+func targetGroupIDs(js []*groupJob) []string {
+	return lists.Map(js, func(j *groupJob) string { return j.group })
 }
 
 func plannedTargetTopics(js []*groupJob) (out []string) {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -71,10 +72,7 @@ const maxACLCommands = 10
 
 // commitDeniedObstacle returns an obstacle for the groups and topics on which mm2doctor lacks READ, if there are any.
 func commitDeniedObstacle(target *flow.Cluster, groups, topics []string, isReverse bool) []Obstacle {
-	var missing []access.Operation
-	for _, id := range groups {
-		missing = append(missing, access.GroupOperation("READ", id))
-	}
+	missing := lists.Map(groups, func(id string) access.Operation { return access.GroupOperation("READ", id) })
 	for _, name := range topics {
 		missing = append(missing, access.TopicOperation("READ", name))
 	}

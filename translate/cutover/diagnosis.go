@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -95,9 +96,7 @@ func failoverCostOf(report *finding.Report) *FailoverCost {
 
 // topicsInNoWave returns the replicated topics that are neither among the used ones nor part of another wave, sorted.
 func (r *route) topicsInNoWave(report *finding.Report, used []string) (topics []string) {
-	for _, t := range report.LagByTopic() {
-		topics = append(topics, t.Topic)
-	}
+	topics = lists.Map(report.LagByTopic(), func(t finding.TopicLag) string { return t.Topic })
 	for _, w := range r.waves {
 		if w != r.wave && !w.KindAmong(r.waves, w.Moves[0]).IsDrill() {
 			taken, _ := history.TopicNames(w.Moves[0].Topics)

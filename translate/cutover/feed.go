@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -117,10 +118,7 @@ func (c *feedChange) earlierID() mm2.FlowID {
 
 // findEarlierSource prefers a cluster whose flow is enabled. The checkpoints topics show those that the input no longer has.
 func (c *feedChange) findEarlierSource(model *flow.Model, id mm2.FlowID) string {
-	var feeders []string
-	for _, f := range model.FlowsInto(id.Target) {
-		feeders = append(feeders, f.Source)
-	}
+	feeders := lists.Map(model.FlowsInto(id.Target), func(f *flow.Flow) string { return f.Source })
 	suffix := mm2.CheckpointsTopic("", ".")
 	for _, topic := range c.targetTopics {
 		if alias, isOfCheckpoints := strings.CutSuffix(topic, suffix); isOfCheckpoints {

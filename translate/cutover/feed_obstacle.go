@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // feedObstacle says what the new flow would do if it were merely enabled, and has the fix that starts it.
@@ -75,10 +76,7 @@ func (r *route) feedReminders(c *feedChange) (reminders []string) {
 	if policy.KeepsNames() {
 		return append(reminders, fmt.Sprintf("The consumers on %q need no change.", id.Target))
 	}
-	var names []string
-	for _, topic := range c.Topics.Missing {
-		names = append(names, policy.TargetTopicName(id.Source, topic))
-	}
+	names := lists.Map(c.Topics.Missing, func(topic string) string { return policy.TargetTopicName(id.Source, topic) })
 	return append(reminders, fmt.Sprintf("On %q, let the consumers also subscribe to the new names of their topics, with "+
 		"auto.offset.reset=earliest: %s. These hold only records that the present topics lack.", id.Target, flow.JoinTruncated(names, 6)))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -58,11 +59,8 @@ func (o Obstacle) Record() history.Obstacle {
 	}
 }
 
-func recorded(obstacles []Obstacle) (records []history.Obstacle) {
-	for _, o := range obstacles {
-		records = append(records, o.Record())
-	}
-	return records
+func recorded(obstacles []Obstacle) []history.Obstacle {
+	return lists.Map(obstacles, Obstacle.Record)
 }
 
 // textFix returns a fix that consists of advice only, and suits every deployment mode.

@@ -3,6 +3,7 @@ package cutover
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -36,10 +37,7 @@ func staleStateObstacle(p *plan.Plan) []Obstacle {
 	if stale == nil {
 		return nil
 	}
-	var groups []string
-	for _, s := range stale.Subjects {
-		groups = append(groups, s.Group)
-	}
+	groups := lists.Map(stale.Subjects, func(s plan.CaveatSubject) string { return s.Group })
 	return []Obstacle{{
 		ID:     StaleState,
 		Title:  "The state file is from before the last move",

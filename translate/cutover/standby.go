@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -70,10 +71,7 @@ func (r *route) standbysOfUnread(ctx context.Context, seen sightings) map[string
 		case len(toThird) < len(flows) && seen[other].isRead():
 		case len(flows) == 0 && len(r.flowsBetweenClusters()) > 0: // only the way back is left
 		default:
-			var targets []string
-			for _, f := range toThird {
-				targets = append(targets, f.Target)
-			}
+			targets := lists.Map(toThird, func(f *flow.Flow) string { return f.Target })
 			standbys[alias] = filter(sorted.Set(targets), func(target string) bool { return !r.Session.IsUnreachable(ctx, target) })
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/topology"
@@ -183,10 +184,7 @@ func (r *route) mixedTopicsObstacle(ctx context.Context, topics []string) ([]Obs
 func (r *route) isMixed(topic string) bool { return len(r.thirdWritersOf(topic)) > 0 }
 
 func (r *route) listThirdWritersOf(topics []string) string {
-	var aliases []string
-	for _, topic := range topics {
-		aliases = append(aliases, r.thirdWritersOf(topic)...)
-	}
+	aliases := lists.FlatMap(topics, r.thirdWritersOf)
 	return flow.JoinTruncated(sorted.Set(aliases), 5)
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -19,10 +20,7 @@ const (
 func (l *locator) watchForStaleEpochs(ctx context.Context, c *wire.Client, pending []int) {
 	pending = slices.DeleteFunc(pending, func(i int) bool { return l.answers[i].HasStaleEpoch || !l.positions[i].IsGroupActive })
 	for deadline := time.Now().Add(nextCommitWait); len(pending) > 0; {
-		var groups []string
-		for _, i := range pending {
-			groups = append(groups, l.positions[i].Group)
-		}
+		groups := lists.Map(pending, func(i int) string { return l.positions[i].Group })
 		current := c.FetchCommittedOffsets(ctx, groups)
 		pending = slices.DeleteFunc(pending, func(i int) bool { return l.judgeNextCommit(i, current[l.positions[i].Group].Offsets) })
 		if len(pending) == 0 || time.Now().After(deadline) {

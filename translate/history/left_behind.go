@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -20,11 +21,8 @@ import (
 // which compare both logs. This file combines them into the one value that all commands read.
 
 // LeftBehind returns an entry for each outage, also if nothing is known of its records. It reads plans, and may read exports.
-func (h *History) LeftBehind() (all snapshot.Outages) {
-	for _, o := range h.outages() {
-		all = append(all, h.leftBehindBy(o))
-	}
-	return all
+func (h *History) LeftBehind() snapshot.Outages {
+	return lists.Map(h.outages(), h.leftBehindBy)
 }
 
 // ifKnown returns nil unless there is something to say about the records of an outage. left may be nil.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -90,9 +91,6 @@ func (m migration) needsForwardFlow() bool {
 }
 
 // producerTopics returns the names under which producers write the groups' topics, on either cluster.
-func (m migration) producerTopics(groups []string) (topics []string) {
-	for _, t := range m.history.arrivalOn(m.to, groups).Topics {
-		topics = append(topics, t.producersTopic())
-	}
-	return sorted.Set(topics)
+func (m migration) producerTopics(groups []string) []string {
+	return sorted.Set(lists.Map(m.history.arrivalOn(m.to, groups).Topics, TopicMove.producersTopic))
 }

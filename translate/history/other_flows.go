@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -29,11 +30,8 @@ func OtherFlowsOf(model *flow.Model, direction mm2.FlowID, topics []TopicMove) (
 }
 
 // ProducedTopics returns the topics whose producers move, under the names that these write, sorted.
-func ProducedTopics(topics []TopicMove) (names []string) {
-	for _, t := range PausedTopics(topics) {
-		names = append(names, t.producersTopic())
-	}
-	return sorted.Set(names)
+func ProducedTopics(topics []TopicMove) []string {
+	return sorted.Set(lists.Map(PausedTopics(topics), TopicMove.producersTopic))
 }
 
 // FeedTasks returns a task for each of the other flows' targets that needs a flow from home, to which the groups and the producers

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -112,10 +113,7 @@ func (r *Reader) GroupsToDate(alias string) (groups []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	_ = r.refresh() // AddMoves reports the error
-	var flows []string
-	for _, w := range r.waves {
-		flows = append(flows, w.Flow)
-	}
+	flows := lists.Map(r.waves, func(w *Wave) string { return w.Flow })
 	for _, name := range sorted.Set(flows) {
 		groups = append(groups, r.late.groupsToDate(New(r.Store, r.waves, mm2.ParseFlowID(name)), alias)...)
 	}

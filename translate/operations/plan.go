@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -194,10 +195,7 @@ func (p *Planner) selectFlow(ctx context.Context) (string, error) {
 			}
 		}
 	}
-	var names []string
-	for _, f := range s.Flows() {
-		names = append(names, f.Name())
-	}
+	names := lists.Map(s.Flows(), snapshot.Flow.Name)
 	slices.Sort(names)
 	if u := s.FirstUnresolvedFlow(); len(names) == 0 {
 		switch {
@@ -221,10 +219,7 @@ func (p *Planner) selectFlow(ctx context.Context) (string, error) {
 	case len(names) == 1:
 		return names[0], nil
 	}
-	var flags []string
-	for _, n := range names {
-		flags = append(flags, "--flow "+input.FormatFlowFlag(n))
-	}
+	flags := lists.Map(names, func(n string) string { return "--flow " + input.FormatFlowFlag(n) })
 	return "", problem.Usagef("a plan covers one flow, but there are %d; choose one: %s", len(names), strings.Join(flags, ", "))
 }
 

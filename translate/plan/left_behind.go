@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -53,11 +54,8 @@ func (t *LeftBehindTotals) Add(group string, r *Row) {
 }
 
 // Groups returns the names of the groups.
-func (t *LeftBehindTotals) Groups() (names []string) {
-	for _, g := range t.Unread {
-		names = append(names, g.Group)
-	}
-	return slices.Clip(names)
+func (t *LeftBehindTotals) Groups() []string {
+	return slices.Clip(lists.Map(t.Unread, func(g snapshot.PassedRecords) string { return g.Group }))
 }
 
 // ListUnread lists the groups with their numbers of records, for a screen.

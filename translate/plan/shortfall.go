@@ -71,19 +71,13 @@ func (all Shortfalls) where(matches func(Shortfall) bool) Shortfalls {
 }
 
 // Groups returns the sorted groups, each once.
-func (all Shortfalls) Groups() (groups []string) {
-	for _, s := range all {
-		groups = append(groups, s.Group)
-	}
-	return sorted.Set(groups)
+func (all Shortfalls) Groups() []string {
+	return sorted.Set(lists.Map(all, func(s Shortfall) string { return s.Group }))
 }
 
 // Topics returns the sorted topics, each once.
-func (all Shortfalls) Topics() (topics []string) {
-	for _, s := range all {
-		topics = append(topics, s.Topic)
-	}
-	return sorted.Set(topics)
+func (all Shortfalls) Topics() []string {
+	return sorted.Set(lists.Map(all, func(s Shortfall) string { return s.Topic }))
 }
 
 // Shortfalls returns those of all groups.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -56,11 +57,8 @@ func (p *drafter) exclude(kind exclusionKind, name string) {
 }
 
 // excluded returns a new list of the names that were left out for any of these reasons.
-func (p *drafter) excluded(kinds ...exclusionKind) (names []string) {
-	for _, kind := range kinds {
-		names = append(names, p.exclusions[exclusion{kind: kind}]...)
-	}
-	return names
+func (p *drafter) excluded(kinds ...exclusionKind) []string {
+	return lists.FlatMap(kinds, func(kind exclusionKind) []string { return p.exclusions[exclusion{kind: kind}] })
 }
 
 // exclusionOf returns why a group is excluded from the plan, or notExcluded. MirrorMaker 2's group filter applies only

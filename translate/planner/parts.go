@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/topology"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -34,11 +35,8 @@ func (ps Parts) On(alias, group string) []Part {
 }
 
 // TopicsOn returns what those parts read there, sorted.
-func (ps Parts) TopicsOn(alias, group string) (topics []string) {
-	for _, p := range ps.On(alias, group) {
-		topics = append(topics, p.Topics...)
-	}
-	return sorted.Set(topics)
+func (ps Parts) TopicsOn(alias, group string) []string {
+	return sorted.Set(lists.FlatMap(ps.On(alias, group), func(p Part) []string { return p.Topics }))
 }
 
 // HaveTakenProducersOf reports whether the producers of a stream have left its cluster.

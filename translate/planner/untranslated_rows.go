@@ -1,6 +1,10 @@
 package planner
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+)
 
 // maxSearchedFileOffsets is how many offsets of a file are also searched for as source offsets. The others are placed
 // by the offset syncs in the snapshot, which costs no reading.
@@ -156,9 +160,6 @@ func (x *rowDraft) boundsOfTranslation(t *TranslationResult) (low, high int64) {
 }
 
 // groups returns the groups of the rows, each once.
-func (u untranslatedRows) groups() (groups []*groupDraft) {
-	for _, x := range u.rows {
-		groups = append(groups, x.owner)
-	}
-	return slices.Compact(groups)
+func (u untranslatedRows) groups() []*groupDraft {
+	return slices.Compact(lists.Map(u.rows, func(x *rowDraft) *groupDraft { return x.owner }))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -24,11 +25,8 @@ func caveat(kind plan.CaveatKind, subjects []plan.CaveatSubject, format string, 
 	return plan.Caveat{Kind: kind, Subjects: subjects, Message: text.text, Options: text.options}
 }
 
-func groupSubjects(ids []string) (out []plan.CaveatSubject) {
-	for _, id := range slices.Sorted(slices.Values(ids)) {
-		out = append(out, plan.CaveatSubject{Group: id})
-	}
-	return out
+func groupSubjects(ids []string) []plan.CaveatSubject {
+	return lists.Map(slices.Sorted(slices.Values(ids)), func(id string) plan.CaveatSubject { return plan.CaveatSubject{Group: id} })
 }
 
 // listSubjects returns an abbreviated list of the subjects. name formats each one, and is one of the functions below.

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -209,10 +210,7 @@ func (t truncatedCommits) describe(d *Draft) message {
 }
 
 func (u undecidedEpochs) describe(*Draft) message {
-	var names []string
-	for _, x := range u.rows {
-		names = append(names, fmt.Sprintf("%s in %s", x.groupID(), x.From.TopicPartition))
-	}
+	names := lists.Map(u.rows, func(x *rowDraft) string { return fmt.Sprintf("%s in %s", x.groupID(), x.From.TopicPartition) })
 	first := u.rows[0].row
 	reason := fmt.Sprintf("for group %s, %s", names[0], DescribeEndedEpoch(first.SourceCommit.Offset, *first.ResumeAt))
 	if len(names) > 1 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -294,10 +295,7 @@ func (t *printer) writeCaveats() {
 // writeFinding writes an error as a cause, and a warning as a note.
 func (t *printer) writeFinding(f *finding.Finding) {
 	cause := fmt.Sprintf("%s (%s)", f.Cause, f.CodeText)
-	var fixes []string
-	for _, x := range f.Fixes {
-		fixes = append(fixes, x.Text)
-	}
+	fixes := lists.Map(f.Fixes, func(x finding.Fix) string { return x.Text })
 	if f.Severity == finding.Error {
 		t.writeCause(t.sentence(cause), fixes...)
 		return

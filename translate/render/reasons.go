@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -27,18 +28,12 @@ func (x *groupsByKey[K]) add(key K, group string) {
 	x.ids[key] = append(x.ids[key], group)
 }
 
-func (x *groupsByKey[K]) lines() (out []string) {
-	for _, key := range x.order {
-		out = append(out, fmt.Sprintf("%s: %v", formatIDs(x.ids[key]), key))
-	}
-	return out
+func (x *groupsByKey[K]) lines() []string {
+	return lists.Map(x.order, func(key K) string { return fmt.Sprintf("%s: %v", formatIDs(x.ids[key]), key) })
 }
 
-func (x *groupsByKey[K]) idsOf(keys []K) (ids []string) {
-	for _, key := range keys {
-		ids = append(ids, x.ids[key]...)
-	}
-	return ids
+func (x *groupsByKey[K]) idsOf(keys []K) []string {
+	return lists.FlatMap(keys, func(key K) []string { return x.ids[key] })
 }
 
 // reason explains why offsets were not written. action is the label of the group's apply.State, or empty if the plan itself refused them.

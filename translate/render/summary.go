@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -68,10 +69,7 @@ func mm2Step(s finding.FixStep, withGuards bool) step {
 		return step{text: text, lines: s.Change()}
 	}
 	isGuarded := s.Destructive && s.PlainCommand() == ""
-	var lines []string
-	for _, line := range s.Change() {
-		lines = append(lines, "# "+strings.TrimPrefix(line, "# "))
-	}
+	lines := lists.Map(s.Change(), func(line string) string { return "# " + strings.TrimPrefix(line, "# ") })
 	return step{text: text, lines: append(lines, strings.Split(command, "\n")...), isCommand: true, isGuarded: isGuarded}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -287,20 +288,13 @@ func (t *printer) writeOverwriteRisk() {
 			"unknown":     codes.WillBeOverwritten.String() + " unknown",
 		}[g.Persistence.Status]
 		t.writeWrapped("  ", 2, fmt.Sprintf("%s (%s): %s", word, formatIDs(kinds.ids[key]), g.Persistence.Reason))
-		var steps []step
-		for _, s := range g.Persistence.Steps {
-			steps = append(steps, mm2Step(s, true))
-		}
+		steps := lists.Map(g.Persistence.Steps, func(s finding.FixStep) step { return mm2Step(s, true) })
 		t.writeStepList("    ", 4, steps)
 	}
 }
 
 func stepTexts(steps []finding.FixStep) []string {
-	var out []string
-	for _, s := range steps {
-		out = append(out, s.Text)
-	}
-	return out
+	return lists.Map(steps, func(s finding.FixStep) string { return s.Text })
 }
 
 // overwriteRank orders groups by the risk that MirrorMaker 2 overwrites their offsets: 0 if it will, 1 if that is

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
 )
 
@@ -91,10 +92,7 @@ func (fs Flows) Pick(name string) *State {
 
 // Describe names all the flows, as "flow a->b" or "flows a->b, a->c".
 func (fs Flows) Describe() string {
-	var names []string
-	for _, s := range fs {
-		names = append(names, s.Flow)
-	}
+	names := lists.Map(fs, func(s *State) string { return s.Flow })
 	if slices.Sort(names); len(names) == 1 {
 		return "flow " + names[0]
 	}

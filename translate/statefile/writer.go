@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // Writer replaces one flow of a state file at a time, and keeps the others. It is safe for concurrent use.
@@ -45,10 +46,7 @@ func (w *Writer) Save(s *State) error {
 	if err := w.put(s); err != nil {
 		return err
 	}
-	var texts [][]byte
-	for _, f := range w.flows {
-		texts = append(texts, f.text)
-	}
+	texts := lists.Map(w.flows, func(f encodedFlow) []byte { return f.text })
 	return disk.WriteAtomic(w.path, func(out io.Writer) error { return writeFlows(out, s.Tool, texts) })
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
@@ -173,9 +174,7 @@ func writableClusters(sheet acl.GrantPlan) (aliases []string) {
 
 // purposes parses --for, and checks that --principal is not empty.
 func (o *aclsOptions) purposes() (uses []acl.Purpose, err error) {
-	for _, name := range o.For {
-		uses = append(uses, acl.Purpose(strings.ToLower(strings.TrimSpace(name))))
-	}
+	uses = lists.Map(o.For, func(name string) acl.Purpose { return acl.Purpose(strings.ToLower(strings.TrimSpace(name))) })
 	if len(uses) == 0 || slices.ContainsFunc(uses, func(use acl.Purpose) bool { return !slices.Contains(acl.AllPurposes, use) }) {
 		return nil, problem.Usagef("--for %s: must be one of diagnose, translate, apply, failback, follow, compare, mm2", strings.Join(o.For, ","))
 	}

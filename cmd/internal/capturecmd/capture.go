@@ -22,6 +22,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -198,10 +199,7 @@ func (o *captureOptions) anonymize(snap *snapshot.Snapshot) (*snapshot.Snapshot,
 // verdictAndCodes diagnoses a snapshot and returns the verdict and finding codes as one comparable string.
 func verdictAndCodes(snap *snapshot.Snapshot) string {
 	r, _ := engine.Run(snap, engine.Options{})
-	var codes []string
-	for _, f := range r.Findings {
-		codes = append(codes, f.ID)
-	}
+	codes := lists.Map(r.Findings, func(f finding.Finding) string { return f.ID })
 	slices.Sort(codes)
 	return fmt.Sprint(r.Summary.Verdict, " ", slices.Compact(codes))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
@@ -63,11 +64,8 @@ func URLListValue(p *[]secret.URL) flagValue {
 
 type urlList []secret.URL
 
-func (l *urlList) masked() (texts []string) {
-	for _, u := range *l {
-		texts = append(texts, u.String())
-	}
-	return texts
+func (l *urlList) masked() []string {
+	return lists.Map(*l, secret.URL.String)
 }
 
 func (l *urlList) String() string { return strings.Join(l.masked(), ",") }

@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -211,19 +212,13 @@ func (o *compareOptions) shardOptions(options compare.Options) map[string]string
 	list := func(values []string) string {
 		return strings.Join(sorted.Set(values), " ")
 	}
-	var allowed []string
-	for _, status := range options.Allow {
-		allowed = append(allowed, status.Label())
-	}
+	allowed := lists.Map(options.Allow, compare.RecordStatus.Label)
 	return map[string]string{"topic": list(o.Topics), "topic-map": list(o.TopicMap), "allow": list(allowed),
 		"match": options.Fields.String(), "since": strconv.FormatInt(options.Since, 10), "sample": strconv.Itoa(o.Sample)}
 }
 
 func parseAllowedStatuses(words []string) (kinds []compare.RecordStatus, err error) {
-	var known []string
-	for _, kind := range compare.DifferenceStatuses {
-		known = append(known, kind.Label())
-	}
+	known := lists.Map(compare.DifferenceStatuses, compare.RecordStatus.Label)
 	for _, word := range words {
 		word = strings.ToLower(strings.TrimSpace(word))
 		i := slices.Index(known, compare.RecordStatus(word).Label()) // also accepts the status names used in the JSON report

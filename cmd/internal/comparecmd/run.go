@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -141,10 +142,7 @@ func (c *clusterPair) selectFlow(s *session.Session, isConfigured bool) error {
 	case !s.IsLive():
 		return problem.Usagef("a snapshot contains no records; specify an mm2.properties, or --source and --target")
 	case len(flows) > 1:
-		var flags []string
-		for _, f := range flows {
-			flags = append(flags, "--flow "+input.FormatFlowFlag(f.Name()))
-		}
+		flags := lists.Map(flows, func(f snapshot.Flow) string { return "--flow " + input.FormatFlowFlag(f.Name()) })
 		return problem.Usagef("compare takes one flow at a time, but there are %d; choose one: %s", len(flows), strings.Join(flags, ", "))
 	case len(flows) == 0 && !isConfigured:
 		c.source, c.target = clusters[0], clusters[1]

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -23,10 +24,7 @@ func (o *cutoverOptions) noWavesError() error {
 }
 
 func (o *cutoverOptions) checkWaveExists(waves []*history.Wave, name string) error {
-	var known []string
-	for _, w := range waves {
-		known = append(known, w.Name)
-	}
+	known := lists.Map(waves, func(w *history.Wave) string { return w.Name })
 	if slices.Contains(known, name) {
 		return nil
 	}

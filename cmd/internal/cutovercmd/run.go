@@ -23,6 +23,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -279,10 +280,7 @@ func (o *cutoverRunOptions) splitFailover(w *history.Wave, ready *cutover.Readin
 		}
 		return again.runCommandLine(name, again.runArgs()...)
 	}
-	var patterns []string
-	for _, group := range groups {
-		patterns = append(patterns, flow.QuotePattern(group))
-	}
+	patterns := lists.Map(groups, flow.QuotePattern)
 	others := w.Selection
 	others.ExcludedGroups = slices.Concat(others.ExcludedGroups, patterns)
 	return commandLine(others, len(w.Moves) > 0), commandLine(history.Selection{Groups: patterns}, true)

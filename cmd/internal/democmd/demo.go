@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosecmd"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -115,10 +116,7 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	name := cmp.Or(o.Name, demo.DefaultScenarioName)
 	s, ok := demo.FindScenario(name)
 	if !ok {
-		var known []string
-		for _, s := range listedDemos() {
-			known = append(known, s.Name)
-		}
+		known := lists.Map(listedDemos(), func(s demo.Scenario) string { return s.Name })
 		return problem.Usagef("unknown scenario %q; see mm2doctor demo --list. %s", name, cmdline.SuggestName("scenario", known, name))
 	}
 	p, err := startClusters(ctx, name, o.Fixed)

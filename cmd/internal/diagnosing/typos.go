@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -44,10 +45,7 @@ func (o *Options) noteHomesWithoutGroup(sources, targets []*snapshot.Cluster) {
 		return
 	}
 	o.hasCheckedHomes = true
-	var patterns []string
-	for _, home := range o.Homes {
-		patterns = append(patterns, home.Pattern)
-	}
+	patterns := lists.Map(o.Homes, func(home snapshot.DeclaredHome) string { return home.Pattern })
 	for _, name := range unknownNames("group", patterns, sources, targets, groupsOf) {
 		o.Streams.Notef("homes in %s: %v", o.SettingsPath(), name.usageError())
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // maxSeparateFindings limits repetition: if more groups or topics than this have the same problem, they share one finding.
@@ -28,10 +29,7 @@ func mergeByCause(order []mergeKey, byKey map[mergeKey][]*candidate) [][]*candid
 		case len(sameCause) <= maxSeparateFindings:
 			out = append(out, byKey[k])
 		case k == sameCause[0]:
-			var all []*candidate
-			for _, one := range sameCause {
-				all = append(all, byKey[one]...)
-			}
+			all := lists.FlatMap(sameCause, func(one mergeKey) []*candidate { return byKey[one] })
 			out = append(out, all)
 		}
 	}

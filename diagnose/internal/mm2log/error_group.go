@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -170,11 +171,8 @@ func (g *ErrorGroup) ClientsText(f *flow.Flow) string {
 }
 
 // Connectors returns the classes of the connectors that logged the errors, with "" for one that the log does not name.
-func (g *ErrorGroup) Connectors(f *flow.Flow) (classes []string) {
-	for _, x := range g.Entries {
-		classes = append(classes, clues.ConnectorOfTask(f, x.Task))
-	}
-	return classes
+func (g *ErrorGroup) Connectors(f *flow.Flow) []string {
+	return lists.Map(g.Entries, func(x snapshot.LogError) string { return clues.ConnectorOfTask(f, x.Task) })
 }
 
 func (g *ErrorGroup) IsSameAs(other *ErrorGroup) bool {

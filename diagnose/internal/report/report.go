@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -81,10 +82,7 @@ func addFlow(r *finding.Report, f causes.Flow) {
 
 // summarize writes the headline, and what it would otherwise promise too much about.
 func summarize(model *flow.Model, r *finding.Report) {
-	var excludedGroups []string
-	for _, f := range model.Flows {
-		excludedGroups = append(excludedGroups, selection.ExcludedConsumers(f)...)
-	}
+	excludedGroups := lists.FlatMap(model.Flows, selection.ExcludedConsumers)
 	summarizeOutcomes(r, model.MaxDuplicates())
 	nameExclusions(r, topicsExcludedOnPurpose(model), excludedGroups)
 	namePossibleLoss(model, r)

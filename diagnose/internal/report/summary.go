@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -324,10 +325,7 @@ func nameUnintendedSettings(r *finding.Report) {
 		return
 	}
 	note := "In the configuration: " + strings.TrimSuffix(unintended[0].Cause, ".") + " (" + unintended[0].CodeText + ")"
-	var others []string
-	for _, f := range unintended[1:] {
-		others = append(others, f.Subject.Key)
-	}
+	others := lists.Map(unintended[1:], func(f *finding.Finding) string { return f.Subject.Key })
 	if len(others) > 0 {
 		note += ". Also check " + flow.JoinTruncated(others, 3)
 	}

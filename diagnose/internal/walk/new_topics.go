@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -299,9 +300,6 @@ func settingsNamedIn(refusal string, sent []snapshot.ConfigEntry) []snapshot.Con
 }
 
 func settingsText(settings []snapshot.ConfigEntry) string {
-	var texts []string
-	for _, e := range settings {
-		texts = append(texts, strings.TrimSuffix(e.Key+"="+e.Value, "="))
-	}
+	texts := lists.Map(settings, func(e snapshot.ConfigEntry) string { return strings.TrimSuffix(e.Key+"="+e.Value, "=") })
 	return flow.JoinTruncated(texts, 5)
 }

@@ -81,11 +81,8 @@ func (gaps Gaps) ByPrincipal() (parts []Gaps) {
 	return parts
 }
 
-func (gaps Gaps) Principals() (names []string) {
-	for _, g := range gaps {
-		names = append(names, g.Principal)
-	}
-	return slices.Compact(names)
+func (gaps Gaps) Principals() []string {
+	return slices.Compact(lists.Map(gaps, func(g Gap) string { return g.Principal }))
 }
 
 // Comparison says what the applications may do on the source and not on the target.

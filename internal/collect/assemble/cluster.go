@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
@@ -133,11 +134,8 @@ func (c *cluster) addTopic(name string, shown *paste.Topic, o *toolOutput) {
 	}
 }
 
-func (c *cluster) topicNames() (names []string) {
-	for _, o := range c.outputs {
-		names = append(names, o.topicNames()...)
-	}
-	return names
+func (c *cluster) topicNames() []string {
+	return lists.FlatMap(c.outputs, (*toolOutput).topicNames)
 }
 
 func (c *cluster) lacksTopic(name string) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -25,10 +26,7 @@ func describeAbsenceOfWorkers(f *flow.Flow) string {
 
 // departedWorkerLiveness is for a flow whose found workers have left. Whatever they have stored, nothing runs it now.
 func departedWorkerLiveness(f *flow.Flow) (Liveness, string) {
-	var workers []string
-	for _, t := range f.Tasks.OrZero() {
-		workers = append(workers, t.Worker)
-	}
+	workers := lists.Map(f.Tasks.OrZero(), func(t snapshot.TaskStatus) string { return t.Worker })
 	workers = slices.Compact(slices.Sorted(slices.Values(workers)))
 	why := fmt.Sprintf("the Connect workers that last ran the connectors (%s) have left their group on %s",
 		flow.JoinTruncated(workers, 3), f.FoundWorker.Cluster)

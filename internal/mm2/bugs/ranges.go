@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -54,11 +55,7 @@ func (b Bug) affectedText() string {
 	if len(b.Affects) == 0 {
 		return "no release"
 	}
-	var out []string
-	for _, s := range b.Affects {
-		out = append(out, s.String())
-	}
-	return strings.Join(out, ", and ")
+	return strings.Join(lists.Map(b.Affects, VersionSpan.String), ", and ")
 }
 
 // inRange returns Yes if every release in r is affected, No if none is, and Unknown otherwise.
@@ -102,10 +99,7 @@ func (b Bug) FixVersions() []mm2.Version {
 	if b.isUnfixed() {
 		return nil
 	}
-	var out []mm2.Version
-	for _, s := range b.Affects {
-		out = append(out, s.Before)
-	}
+	out := lists.Map(b.Affects, func(s VersionSpan) mm2.Version { return s.Before })
 	if last := out[len(out)-1]; last.Patch > 0 {
 		later := mm2.VersionRange{From: mm2.V(last.Major, last.Minor+1, 0)}.Releases()
 		out = append(out, later[:min(1, len(later))]...)

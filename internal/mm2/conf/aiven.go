@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // aivenArguments maps connector settings to the arguments of the Terraform resource aiven_mirrormaker_replication_flow.
@@ -50,9 +51,6 @@ func joinList(n *confdoc.Node) *confdoc.Node {
 	if !n.IsKind(confdoc.ListNode) {
 		return n
 	}
-	var items []string
-	for _, item := range n.Items {
-		items = append(items, item.ScalarText())
-	}
+	items := lists.Map(n.Items, (*confdoc.Node).ScalarText)
 	return &confdoc.Node{Kind: confdoc.StringNode, Value: strings.Join(items, ",")}
 }

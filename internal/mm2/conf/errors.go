@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -209,11 +210,7 @@ func (r *resolver) findProblems(d *Deployment) []*Error {
 }
 
 func flowNames(flows []*Flow) string {
-	var names []string
-	for _, f := range flows {
-		names = append(names, f.Name())
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(lists.Map(flows, (*Flow).Name), ", ")
 }
 
 // likeliestFlow returns the name of the flow that the user most likely meant to enable: the one with the most keys.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // resourceCluster is a cluster in a KafkaMirrorMaker2 resource: spec.clusters[i], spec.target or spec.mirrors[i].source.
@@ -20,11 +21,7 @@ func sameAddress(a, b *confdoc.Node) bool {
 }
 
 func (r *resourceResolver) aliases() []string {
-	var out []string
-	for _, c := range r.setup.Clusters {
-		out = append(out, c.Alias)
-	}
-	return out
+	return lists.Map(r.setup.Clusters, func(c Cluster) string { return c.Alias })
 }
 
 func (r *resourceResolver) addCluster(rc resourceCluster) {

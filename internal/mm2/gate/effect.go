@@ -5,6 +5,8 @@
 // The package reads neither files nor clusters. Its callers supply the Facts.
 package gate
 
+import "github.com/mm2doctor/mm2doctor/internal/lists"
+
 // Effect is one change that a step makes.
 type Effect struct {
 	Action Action
@@ -54,9 +56,6 @@ func Topic(cluster, name string) Object { return Object{Kind: KindTopic, Cluster
 func Group(cluster, name string) Object { return Object{Kind: KindGroup, Cluster: cluster, Name: name} }
 
 // OnGroups returns the effects of an action on the consumers or offsets of groups on one cluster.
-func OnGroups(action Action, alias string, groups ...string) (effects []Effect) {
-	for _, group := range groups {
-		effects = append(effects, Effect{Action: action, Object: Group(alias, group)})
-	}
-	return effects
+func OnGroups(action Action, alias string, groups ...string) []Effect {
+	return lists.Map(groups, func(group string) Effect { return Effect{Action: action, Object: Group(alias, group)} })
 }

@@ -1,6 +1,10 @@
 package steps
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+)
 
 // ID names a step. It is its index in Table.
 type ID int
@@ -206,18 +210,12 @@ var Table = []Step{
 	},
 }
 
-func of(on Resource, kinds ...Kind) (needs []Need) {
-	for _, kind := range kinds {
-		needs = append(needs, Need{Kind: kind, On: on})
-	}
-	return needs
+func of(on Resource, kinds ...Kind) []Need {
+	return lists.Map(kinds, func(kind Kind) Need { return Need{Kind: kind, On: on} })
 }
 
-func allow(client Client, operation string, resources ...Resource) (needs []Need) {
-	for _, on := range resources {
-		needs = append(needs, Need{Kind: ACL, On: on, Operation: operation, Client: client})
-	}
-	return needs
+func allow(client Client, operation string, resources ...Resource) []Need {
+	return lists.Map(resources, func(on Resource) Need { return Need{Kind: ACL, On: on, Operation: operation, Client: client} })
 }
 
 func optional(needs []Need) []Need {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -98,9 +99,7 @@ func (p *targetProbe) sampleAge() {
 
 // committedIn returns the committed records that were read in a range, in order and each once.
 func (p *targetProbe) committedIn(r proof.Range) (records []proof.Record) {
-	for _, page := range p.pages {
-		records = append(records, page.Between(r)...)
-	}
+	records = lists.FlatMap(p.pages, func(page proof.RecordRange) []proof.Record { return page.Between(r) })
 	records = slices.DeleteFunc(records, func(r proof.Record) bool { return r.Kind != proof.Committed })
 	slices.SortFunc(records, func(a, b proof.Record) int { return cmp.Compare(a.Offset, b.Offset) })
 	return slices.Compact(records)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -12,10 +13,7 @@ type Ranges []proof.Range
 
 // RangesAt returns the set of the given offsets.
 func RangesAt(offsets ...int64) Ranges {
-	var single []proof.Range
-	for _, offset := range offsets {
-		single = append(single, proof.Range{Start: offset, End: offset + 1})
-	}
+	single := lists.Map(offsets, func(offset int64) proof.Range { return proof.Range{Start: offset, End: offset + 1} })
 	return Ranges{}.With(single...)
 }
 

@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"software.sslmate.com/src/go-pkcs12"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // The pkcs12 library decrypts well, but reads only DER stores with at most one key, one password and two safes. So a store is taken apart
@@ -177,10 +179,7 @@ func (s *pkcs12Store) keyPairs(keyPassword Password) (pairs keyPairs, err error)
 	if err != nil {
 		return pairs, err
 	}
-	var chain [][]byte
-	for _, c := range certs {
-		chain = append(chain, c.Raw)
-	}
+	chain := lists.Map(certs, func(c *x509.Certificate) []byte { return c.Raw })
 	for _, key := range keys {
 		pairs.add(key, nil, chain)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -33,11 +34,8 @@ var byScope = func() map[Scope][]Setting {
 func (scope Scope) Settings() []Setting { return byScope[scope] }
 
 // Keys returns the declared keys, sorted.
-func (scope Scope) Keys() (keys []string) {
-	for _, setting := range scope.Settings() {
-		keys = append(keys, setting.Key)
-	}
-	return keys
+func (scope Scope) Keys() []string {
+	return lists.Map(scope.Settings(), func(setting Setting) string { return setting.Key })
 }
 
 // Declares reports whether this release collects the key.

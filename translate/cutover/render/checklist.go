@@ -9,6 +9,7 @@ import (
 	"time"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -265,10 +266,7 @@ func (c *Checklist) printRehearsal(w stepWriter, ready *cutover.Readiness, m *hi
 }
 
 func acceptedIDs(m *history.Move) string {
-	var ids []string
-	for _, o := range m.Accepted {
-		ids = append(ids, o.ID)
-	}
+	ids := lists.Map(m.Accepted, func(o history.Obstacle) string { return o.ID })
 	slices.Sort(ids)
 	return strings.Join(slices.Compact(ids), ", ")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -41,10 +42,7 @@ func (c *Checklist) servicesToStop() string {
 	if len(c.Services) == 0 {
 		return "any mm2doctor watch or follow: none is seen to read " + c.HistoryDir
 	}
-	var commands []string
-	for _, service := range c.Services {
-		commands = append(commands, service.Command)
-	}
+	commands := lists.Map(c.Services, func(service history.Service) string { return service.Command })
 	return "any mm2doctor watch or follow, except the " + strings.Join(slices.Compact(commands), " and ") + " reading " + c.HistoryDir
 }
 

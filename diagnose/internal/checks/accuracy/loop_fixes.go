@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -61,10 +62,7 @@ const changeDirectionHint = "To change direction later, use mm2doctor cutover."
 
 func (p loopingTopics) cutFix(cuts ...loopCut) repair.Fix {
 	cuts = slices.DeleteFunc(cuts, func(c loopCut) bool { return len(c.topics) == 0 })
-	var sentences []string
-	for _, cut := range cuts {
-		sentences = append(sentences, cut.advice())
-	}
+	sentences := lists.Map(cuts, loopCut.advice)
 	text := strings.Join(append(sentences, changeDirectionHint), " ")
 	if !p.isCircling() || !slices.ContainsFunc(cuts, loopCut.lacksSteps) {
 		return p.fixOf(text, cuts...)

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 )
@@ -50,10 +51,7 @@ func FixVersionsText(id string) string {
 }
 
 func fixedReleasesText(bug bugs.Bug) string {
-	var releases []string
-	for _, v := range bug.FixVersions() {
-		releases = append(releases, v.String())
-	}
+	releases := lists.Map(bug.FixVersions(), mm2.Version.String)
 	if releases == nil {
 		return "no release"
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -94,10 +95,7 @@ func mayLiveOnTarget(f *flow.Flow, group string) bool {
 
 // selectedGroups returns the IDs of the flow's groups, for use when the user has selected them with --group.
 func selectedGroups(f *flow.Flow) []string {
-	var groups []string
-	for _, row := range f.GroupPartitions {
-		groups = append(groups, row.Group)
-	}
+	groups := lists.Map(f.GroupPartitions, func(row flow.GroupPartition) string { return row.Group })
 	return append(slices.Compact(groups), namedGroupsWithoutOffsets(f)...)
 }
 

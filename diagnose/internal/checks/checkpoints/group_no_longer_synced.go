@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -88,10 +89,7 @@ func (p stoppedGroups) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.excluded.needsWayBack() {
 		return p.excluded.wayBackFix()
 	}
-	var entries []finding.IgnoreEntry
-	for _, id := range p.excluded.ids {
-		entries = append(entries, noFailoverEntry(m.Flow, id))
-	}
+	entries := lists.Map(p.excluded.ids, func(id string) finding.IgnoreEntry { return noFailoverEntry(m.Flow, id) })
 	intended := repair.Fix{
 		Mode: mm2.ModeKafka,
 		Text: "If no failover is needed, put this in .mm2doctor.yaml: " + finding.IgnoreLine(entries...) + ".",

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -97,11 +98,8 @@ func leaveSourceConnectorAlone(f *flow.Flow, steps []repair.Step) {
 	}
 }
 
-func topicsOfRows(rows []flow.GroupPartition) (topics []string) {
-	for _, row := range rows {
-		topics = append(topics, row.Topic)
-	}
-	return sorted.Set(topics)
+func topicsOfRows(rows []flow.GroupPartition) []string {
+	return sorted.Set(lists.Map(rows, func(row flow.GroupPartition) string { return row.Topic }))
 }
 
 // maxIgnoreEntries is the number of entries above which one for each topic is easier to read than one for each group and topic.
@@ -112,10 +110,7 @@ func acceptTopicsFix(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
 	entryFor := func(group, topic string) finding.IgnoreEntry {
 		return finding.IgnoreEntry{Rule: codes.GroupTopicFilteredOut.String(), Flow: f.Name(), Group: group, Topic: topic, Reason: "not-needed"}
 	}
-	var entries []finding.IgnoreEntry
-	for _, row := range rows {
-		entries = append(entries, entryFor(row.Group, row.Topic))
-	}
+	entries := lists.Map(rows, func(row flow.GroupPartition) finding.IgnoreEntry { return entryFor(row.Group, row.Topic) })
 	if entries = slices.Compact(entries); len(entries) > maxIgnoreEntries {
 		entries = nil
 		for _, topic := range topicsOfRows(rows) {

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -53,10 +54,7 @@ func (p commitOfOppositeFlow) Finding() *finding.Finding {
 
 func (commitOfOppositeFlow) Fixes(m check.MergedFinding) []repair.Fix {
 	f, opposite := m.Flow, loops.OppositeName(m.Flow)
-	var groups []string
-	for _, row := range m.GroupPartitions() {
-		groups = append(groups, row.Group)
-	}
+	groups := lists.Map(m.GroupPartitions(), func(row flow.GroupPartition) string { return row.Group })
 	fix := repair.Fix{
 		Mode:    mm2.ModeKafka,
 		Text:    "Stop the checkpoint connector of " + opposite + ".",

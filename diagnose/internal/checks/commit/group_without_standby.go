@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -133,10 +134,7 @@ func (p unsyncedProgress) Finding() *finding.Finding {
 
 func (p unsyncedProgress) Fixes(m check.MergedFinding) []repair.Fix {
 	f := p.row.Flow
-	var topics []string
-	for _, row := range m.GroupPartitions() {
-		topics = append(topics, row.Topic)
-	}
+	topics := lists.Map(m.GroupPartitions(), func(row flow.GroupPartition) string { return row.Topic })
 	text := fmt.Sprintf("Let %s replicate the topic. %s then has its records a second time, as %s, with current offsets.",
 		f.Name(), f.Target, p.row.TargetTopicName)
 	fix := repair.Fix{Text: text, WaitMs: f.TopicDiscoveryDeadlineMs() + repair.NextCommitWaitMs(f)}

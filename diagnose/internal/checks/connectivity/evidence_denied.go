@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -37,10 +38,7 @@ type deniedReads struct {
 }
 
 func (p deniedReads) Finding() *finding.Finding {
-	var reasons []string
-	for _, r := range p.requests {
-		reasons = append(reasons, r.API+": "+r.Why)
-	}
+	reasons := lists.Map(p.requests, func(r *snapshot.UnknownReason) string { return r.API + ": " + r.Why })
 	slices.Sort(reasons)
 	reasons = slices.Compact(reasons)
 
@@ -70,10 +68,7 @@ func (p deniedReads) Fixes(check.MergedFinding) []repair.Fix {
 		principal = "User:PRINCIPAL"
 		text += " In the command, replace PRINCIPAL with the name that mm2doctor authenticates as."
 	}
-	var permissions []access.Operation
-	for _, r := range p.requests {
-		permissions = append(permissions, permissionsFor(r)...)
-	}
+	permissions := lists.FlatMap(p.requests, permissionsFor)
 	if len(permissions) == 0 {
 		return repair.KafkaFix(text, 0)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -112,10 +113,7 @@ func (t leaderlessTopic) partitionsText() string {
 	if len(t.partitions) == 1 {
 		return fmt.Sprint("partition ", t.partitions[0])
 	}
-	var ids []string
-	for _, id := range t.partitions {
-		ids = append(ids, fmt.Sprint(id))
-	}
+	ids := lists.Map(t.partitions, func(id int32) string { return fmt.Sprint(id) })
 	return "partitions " + flow.JoinTruncated(ids, 10)
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -156,10 +157,7 @@ func (p differingRecords) Finding() *finding.Finding {
 		what, fd.Title = "are not on "+f.Target+", although later ones are", "Records are missing on the target"
 		fd.Consequence = "After a failover, consumers never receive the missing records."
 	case differenceChanged:
-		var names []string
-		for _, field := range p.changedFields() {
-			names = append(names, field.name)
-		}
+		names := lists.Map(p.changedFields(), func(field changedField) string { return field.name })
 		what, fd.Title = "arrived with a changed "+strings.Join(names, " and "),
 			"Records are changed on their way to the target"
 		fd.Consequence = "After a failover, consumers receive records that differ from those on " + f.Source + "."

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -142,11 +143,8 @@ func (p detours) Finding() *finding.Finding {
 	return fd
 }
 
-func (p detours) sourceTopics() (names []string) {
-	for _, d := range p.topics {
-		names = append(names, d.onSource)
-	}
-	return names
+func (p detours) sourceTopics() []string {
+	return lists.Map(p.topics, func(d detour) string { return d.onSource })
 }
 
 // Fixes does not exclude the topic from the flow: groups of its source may need that replica for a failover.

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -189,9 +190,6 @@ func (topics singleReplicaTopics) Finding() *finding.Finding {
 }
 
 func (topics singleReplicaTopics) Fixes(check.MergedFinding) []repair.Fix {
-	var steps []repair.Step
-	for _, t := range topics {
-		steps = append(steps, repair.AddReplicasStep{Cluster: t.cluster, Topic: t.Topic})
-	}
+	steps := lists.Map(topics, func(t internalTopic) repair.Step { return repair.AddReplicasStep{Cluster: t.cluster, Topic: t.Topic} })
 	return repair.KafkaFix(addReplicas, replicaWaitMs, steps...)
 }

@@ -138,10 +138,7 @@ func (r syncRewind) partition() string { return fmt.Sprintf("%s-%d", r.row.Topic
 
 func (r syncRewind) Finding() *finding.Finding {
 	row, f := r.row, r.row.Flow
-	var groups []string
-	for _, affected := range r.affectedRows() {
-		groups = append(groups, affected.Group)
-	}
+	groups := lists.Map(r.affectedRows(), func(affected flow.GroupPartition) string { return affected.Group })
 	fd := &finding.Finding{}
 	fd.AddEvidence("sync before", flow.FormatOffsetSync(r.before))
 	fd.AddEvidence("sync after", flow.FormatOffsetSync(r.After))

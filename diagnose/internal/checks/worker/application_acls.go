@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -73,11 +74,7 @@ func (p refusedApplications) Finding() *finding.Finding {
 }
 
 func operationsText(operations []access.Operation, limit int) string {
-	var names []string
-	for _, operation := range operations {
-		names = append(names, operation.String())
-	}
-	return flow.JoinTruncated(names, limit)
+	return flow.JoinTruncated(lists.Map(operations, access.Operation.String), limit)
 }
 
 func (p refusedApplications) Fixes(check.MergedFinding) []repair.Fix {

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -153,11 +154,7 @@ func strandedGroups(f *flow.Flow, move *residence.UnrecordedMove) []string {
 		}
 		return needsFirstOffset(row) || outcome.Predict(row).Outcome == finding.OutcomeResumes && outcome.ExceedsDuplicatesLimit(row)
 	})
-	var groups []string
-	for _, row := range rows {
-		groups = append(groups, row.Group)
-	}
-	return sorted.Set(groups)
+	return sorted.Set(lists.Map(rows, func(row flow.GroupPartition) string { return row.Group }))
 }
 
 // translateSteps covers all offsets of the groups, which are about to move.

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -47,11 +48,7 @@ type lostClusters struct {
 }
 
 func (p lostClusters) aliases() string {
-	var aliases []string
-	for _, c := range p.lost {
-		aliases = append(aliases, c.Alias)
-	}
-	return strings.Join(aliases, ", ")
+	return strings.Join(lists.Map(p.lost, func(c snapshot.ListedCluster) string { return c.Alias }), ", ")
 }
 
 func (p lostClusters) Finding() *finding.Finding {

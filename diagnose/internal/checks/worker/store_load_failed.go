@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -186,11 +187,8 @@ type silentTask struct {
 	due []flow.GroupPartition
 }
 
-func (p silentTask) groups() (out []string) {
-	for _, row := range p.due {
-		out = append(out, row.Group)
-	}
-	return slices.Compact(out)
+func (p silentTask) groups() []string {
+	return slices.Compact(lists.Map(p.due, func(row flow.GroupPartition) string { return row.Group }))
 }
 
 func (p silentTask) Finding() *finding.Finding {

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 )
 
@@ -61,11 +62,8 @@ func (p UnmetNeed) Finding() *finding.Finding {
 	return fd
 }
 
-func (p UnmetNeed) names() (names []string) {
-	for _, r := range p.Results {
-		names = append(names, r.Name)
-	}
-	return slices.Compact(names)
+func (p UnmetNeed) names() []string {
+	return slices.Compact(lists.Map(p.Results, func(r walk.Result) string { return r.Name }))
 }
 
 func (p UnmetNeed) denied() (operations []access.Operation) {

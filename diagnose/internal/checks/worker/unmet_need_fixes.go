@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -91,7 +92,7 @@ func (p UnmetNeed) settings() (all []snapshot.ConfigEntry) {
 }
 
 // lowerFactors has one step for each worker, and one for each factor of the connectors.
-func (p UnmetNeed) lowerFactors() (changes []repair.Step) {
+func (p UnmetNeed) lowerFactors() []repair.Step {
 	var alike []walk.Results
 	for _, r := range slices.Concat(p.Results, walk.ExcessiveFactors(p.Flow)) {
 		i := slices.IndexFunc(alike, func(rs walk.Results) bool { return rs[0].Step == r.Step && rs[0].Cluster == r.Cluster })
@@ -100,10 +101,7 @@ func (p UnmetNeed) lowerFactors() (changes []repair.Step) {
 		}
 		alike[i] = append(alike[i], r)
 	}
-	for _, results := range alike {
-		changes = append(changes, UnmetNeed{p.Flow, results}.setToLimit())
-	}
-	return changes
+	return lists.Map(alike, func(results walk.Results) repair.Step { return UnmetNeed{p.Flow, results}.setToLimit() })
 }
 
 func (p UnmetNeed) setToLimit() repair.Step {
