@@ -345,13 +345,8 @@ func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool, hint string
 	return p.Screen.ApplyStyle(style, word) + ": ", len(word) + 2, text + end
 }
 
-func (fwf *FindingsWithFiles) countFixable() (n int) {
-	for _, f := range fwf.Findings {
-		if len(f.Fixes) > 0 && len(f.Fixes[0].Edits) > 0 {
-			n++
-		}
-	}
-	return n
+func (fwf *FindingsWithFiles) countFixable() int {
+	return lists.Count(fwf.Findings, func(f finding.Finding) bool { return len(f.Fixes) > 0 && len(f.Fixes[0].Edits) > 0 })
 }
 
 // excerpt prints a source line and may underline the relevant part. A line wider than the terminal is truncated on both sides.

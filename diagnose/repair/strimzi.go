@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
@@ -171,12 +172,9 @@ func (d strimzi) restartPods() finding.FixStep {
 
 // taskCount returns a connector's number of tasks. If the snapshot lists none, it returns tasks.max.
 func taskCount(f *flow.Flow, connector string) int {
-	count := 0
-	for _, status := range f.Tasks.ValueOr(nil) {
-		if status.Connector == connector && status.Task >= 0 {
-			count++
-		}
-	}
+	count := lists.Count(f.Tasks.ValueOr(nil), func(status snapshot.TaskStatus) bool {
+		return status.Connector == connector && status.Task >= 0
+	})
 	return cmp.Or(count, int(f.SecondsSetting(connector, mm2.KeyTasksMax, 1)))
 }
 

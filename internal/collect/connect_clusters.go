@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -69,12 +70,7 @@ func (s ConnectSurvey) FirstWorker() (first ConnectWorker) {
 
 // ClusterOf returns the first Connect cluster that runs a flow.
 func (s ConnectSurvey) ClusterOf(flow string) (_ ConnectCluster, isFound bool) {
-	for _, c := range s.Clusters {
-		if c.RunsFlow(flow) {
-			return c, true
-		}
-	}
-	return ConnectCluster{}, false
+	return lists.Find(s.Clusters, func(c ConnectCluster) bool { return c.RunsFlow(flow) })
 }
 
 // Connectors returns the connectors of all clusters. Of a flow that several run, it takes those of the first.

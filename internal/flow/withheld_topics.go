@@ -40,10 +40,7 @@ func (f *Flow) JudgeByRecords() {
 }
 
 func (f *Flow) isSpeltOutInTopics(topic string) bool {
-	for _, filter := range f.compiledFilters(SourceConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude) {
-		if slices.Contains(mm2.SplitList(strings.ReplaceAll(filter.include.Value, `\.`, ".")), topic) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(f.compiledFilters(SourceConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude), func(filter *compiledFilter) bool {
+		return slices.Contains(mm2.SplitList(strings.ReplaceAll(filter.include.Value, `\.`, ".")), topic)
+	})
 }

@@ -2,6 +2,8 @@
 // appends nothing.
 package lists
 
+import "slices"
+
 // Filter returns the items that satisfy keep, in a new list.
 func Filter[S ~[]E, E any](items S, keep func(E) bool) (kept S) {
 	for _, item := range items {
@@ -26,4 +28,36 @@ func FlatMap[E, R any](items []E, expand func(E) []R) (results []R) {
 		results = append(results, expand(item)...)
 	}
 	return results
+}
+
+// Find returns the first item that matches.
+func Find[E any](items []E, matches func(E) bool) (none E, isFound bool) {
+	if i := slices.IndexFunc(items, matches); i >= 0 {
+		return items[i], true
+	}
+	return none, false
+}
+
+// FindOrZero is Find for items whose zero value, such as nil, means that there is none.
+func FindOrZero[E any](items []E, matches func(E) bool) E {
+	item, _ := Find(items, matches)
+	return item
+}
+
+// Count returns how many items match.
+func Count[E any](items []E, matches func(E) bool) (n int) {
+	for _, item := range items {
+		if matches(item) {
+			n++
+		}
+	}
+	return n
+}
+
+// Sum adds up the amounts of the items.
+func Sum[E any, N int | int64](items []E, amount func(E) N) (total N) {
+	for _, item := range items {
+		total += amount(item)
+	}
+	return total
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -130,13 +131,8 @@ func (x *Index) hasAnswer(words []string) bool {
 	})
 }
 
-func count(words []string, matches func(string) bool) (n int) {
-	for _, word := range words {
-		if matches(word) {
-			n++
-		}
-	}
-	return n
+func count(words []string, matches func(string) bool) int {
+	return lists.Count(words, matches)
 }
 
 // rarity is BM25's inverse document frequency.

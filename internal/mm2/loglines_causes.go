@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // CauseFamily groups the causes of logged failures. Its values are slugs of MM2D-613.
@@ -62,12 +63,9 @@ const (
 
 // RecordHandlingFrame returns the stack frame of a trace that shows a failure within a transform or converter, or "".
 func RecordHandlingFrame(trace string) string {
-	for _, frame := range []string{transformFrame, converterFrame} {
-		if strings.Contains(trace, frame) {
-			return frame
-		}
-	}
-	return ""
+	return lists.FindOrZero([]string{transformFrame, converterFrame}, func(frame string) bool {
+		return strings.Contains(trace, frame)
+	})
 }
 
 // failureCauses is ordered from the specific to the general, because a stack trace also contains the exceptions that wrap its cause. The

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 type FactState uint8
@@ -58,12 +60,7 @@ func (unknown *UnknownReason) HasSameCause(other *UnknownReason) bool {
 
 // FirstRequestFailure returns the first of the reasons that is a failed request, or nil.
 func FirstRequestFailure(reasons ...*UnknownReason) *UnknownReason {
-	for _, reason := range reasons {
-		if reason.IsRequestFailure() {
-			return reason
-		}
-	}
-	return nil
+	return lists.FindOrZero(reasons, (*UnknownReason).IsRequestFailure)
 }
 
 func (unknown *UnknownReason) String() string {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 )
 
@@ -158,12 +159,7 @@ func (all Outages) last(matches func(*LeftBehind) bool) *LeftBehind {
 
 // LeftAt returns the failover that has left the record at an offset of a cluster's partition, or nil. m may be nil.
 func (m *RecordedMoves) LeftAt(alias string, tp kafka.TopicPartition, offset int64) *LeftBehind {
-	for _, l := range m.LeftOn(alias, tp) {
-		if l.RangeIn(tp).Source.Contains(offset) {
-			return l
-		}
-	}
-	return nil
+	return lists.FindOrZero(m.LeftOn(alias, tp), func(l *LeftBehind) bool { return l.RangeIn(tp).Source.Contains(offset) })
 }
 
 // NeverReplicated returns the ranges of a cluster's partition that replication leaves out for good. m may be nil.

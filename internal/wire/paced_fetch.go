@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // fetchTurn is the right to send one Fetch of users' records, with those of the queries that the limits allow.
@@ -18,10 +20,7 @@ type fetchTurn struct {
 // never counts as a broker's silence. Its only error is the cause of ctx.
 func (r *pageRead) awaitTurn(ctx context.Context, n node, wave []int) (fetchTurn, error) {
 	defer r.c.waits.begin()()
-	wanted := int64(0)
-	for _, i := range wave {
-		wanted += int64(r.queries[i].MaxBytes)
-	}
+	wanted := lists.Sum(wave, func(i int) int64 { return int64(r.queries[i].MaxBytes) })
 	endWait := r.c.heldBack.begin()
 	permit, err := r.c.pacer.awaitPermit(ctx, n.id, userFetch, wanted)
 	endWait()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // ExportedStatuses are the statuses of source records that the target lacks, unless retention or compaction explains that.
@@ -54,10 +55,7 @@ func (t *TopicResult) Export(ctx context.Context, source RecordReader, w io.Writ
 
 // checkExportable returns an error unless the listed ranges hold every record that the target lacks.
 func (t *TopicResult) checkExportable() error {
-	var listed int64
-	for _, s := range t.ExportedRanges() {
-		listed += s.Records
-	}
+	listed := lists.Sum(t.ExportedRanges(), func(s RecordRange) int64 { return s.Records })
 	switch all := t.Counts.Sum(ExportedStatuses...); {
 	case t.TargetTopicMissing:
 		return errors.New("it has no target topic, so its records were not read; create that topic, or name it with --topic-map")

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"unsafe"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -65,9 +66,7 @@ func matcherBytes(offsets int64) int64 {
 }
 
 func (t *topic) estimatedMemoryBytes() (n int64) {
-	for _, p := range t.share {
-		n += matcherBytes(p.offsets())
-	}
+	n = lists.Sum(t.share, func(p *partition) int64 { return matcherBytes(p.offsets()) })
 	return max(maxStartedBytes/maxStarted, min(n, maxMatcherBytes))
 }
 

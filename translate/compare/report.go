@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
@@ -75,11 +76,8 @@ func (v Verdict) Rank() int { return slices.Index(bestFirst, v) }
 
 type RecordCounts map[RecordStatus]int64
 
-func (c RecordCounts) Sum(kinds ...RecordStatus) (n int64) {
-	for _, k := range kinds {
-		n += c[k]
-	}
-	return n
+func (c RecordCounts) Sum(kinds ...RecordStatus) int64 {
+	return lists.Sum(kinds, func(k RecordStatus) int64 { return c[k] })
 }
 
 func (c RecordCounts) add(more RecordCounts) {

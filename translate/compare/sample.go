@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -40,11 +41,8 @@ func (t *TopicResult) boundFaultyFraction() {
 
 func (p *partition) offsets() int64 { return max(p.sourceEnd-p.from.source, 0) }
 
-func sumOffsets(partitions []*partition) (n int64) {
-	for _, p := range partitions {
-		n += p.offsets()
-	}
-	return n
+func sumOffsets(partitions []*partition) int64 {
+	return lists.Sum(partitions, (*partition).offsets)
 }
 
 // isWorthSampling reports whether the user asked for sampling, and the topic is large enough for sampling to read less than a full scan.

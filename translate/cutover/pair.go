@@ -116,12 +116,9 @@ func (r *route) getsRecordsOfTarget(group, topic string) bool {
 	}
 
 	// Without subscriptions, go by the committed offsets. One that MirrorMaker 2 may have synced shows no consumer.
-	for _, o := range g.Offsets.OrZero() {
-		if o.Topic == replica && !committer.AuthorOf(flow.CommitEvidence(&g, o, back)).MayBe(committer.MirrorMaker) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool {
+		return o.Topic == replica && !committer.AuthorOf(flow.CommitEvidence(&g, o, back)).MayBe(committer.MirrorMaker)
+	})
 }
 
 // flowsBetweenClusters returns the flows of the input between the route's two clusters, in either direction.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -69,10 +70,5 @@ func (r *route) thirdClusterTasks(waves []*history.Wave) []Task {
 
 // unconnectedCluster returns the alias of one of the two clusters that is not contacted, or "".
 func (r *route) unconnectedCluster() string {
-	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
-		if !r.isConnectedTo(alias) {
-			return alias
-		}
-	}
-	return ""
+	return lists.FindOrZero([]string{r.fromInfo.Alias, r.toInfo.Alias}, func(alias string) bool { return !r.isConnectedTo(alias) })
 }

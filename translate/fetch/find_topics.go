@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -59,10 +60,7 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (planner.TargetCa
 			s.partitions[c.Alias][t.Name] = len(t.Partitions)
 		}
 	}
-	partitions := 0
-	for _, topic := range q.Topics {
-		partitions += s.partitions[q.From.Alias][topic]
-	}
+	partitions := lists.Sum(q.Topics, func(topic string) int { return s.partitions[q.From.Alias][topic] })
 	reading, cancel := s.beginReading(ctx, partitions)
 	defer cancel()
 	names := search.NewTopicNameIndex(s.topicsOn(q.From), s.topicsOn(q.To), q.TopicMap)

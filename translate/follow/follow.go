@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
@@ -183,12 +184,7 @@ func New(c Config) (*Follower, error) {
 }
 
 func findFlow(s *snapshot.Snapshot, name string) *flow.Flow {
-	for _, v := range flow.NewModel(s).Flows {
-		if v.Name() == name {
-			return v
-		}
-	}
-	return nil
+	return lists.FindOrZero(flow.NewModel(s).Flows, func(v *flow.Flow) bool { return v.Name() == name })
 }
 
 func compileNameFilter(patterns []string) (func(string) bool, error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -163,11 +164,8 @@ func (r *Report) groupIDsWhere(isMeant func(State) bool) (ids []string) {
 	return ids
 }
 
-func (r *Report) changedPartitionCount() (n int) {
-	for _, c := range r.Changes {
-		n += len(c.Partitions)
-	}
-	return n
+func (r *Report) changedPartitionCount() int {
+	return lists.Sum(r.Changes, func(c apply.GroupOffsetChange) int { return len(c.Partitions) })
 }
 
 func (f *Follower) summarise(r *Report) {

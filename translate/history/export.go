@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -29,11 +30,8 @@ type ExportedPartition struct {
 	Left       loss.LeftRange `json:"left,omitzero"`
 }
 
-func (t ExportedTopic) records() (sum int64) {
-	for _, p := range t.Partitions {
-		sum += p.Left.Records.Min
-	}
-	return sum
+func (t ExportedTopic) records() int64 {
+	return lists.Sum(t.Partitions, func(p ExportedPartition) int64 { return p.Left.Records.Min })
 }
 
 // summarize picks, from the records that a comparison has found only on the lost cluster, those that the failover has left

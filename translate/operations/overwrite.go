@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -112,10 +113,7 @@ func (e *Executor) readSyncFlow(ctx context.Context, p *plan.Plan) *flow.Flow {
 }
 
 func syncFlowIn(snap *snapshot.Snapshot, p *plan.Plan) *flow.Flow {
-	for _, f := range flow.NewModel(snap).Flows {
-		if f.Source == p.From.Alias && f.Target == p.To.Alias {
-			return f
-		}
-	}
-	return nil
+	return lists.FindOrZero(flow.NewModel(snap).Flows, func(f *flow.Flow) bool {
+		return f.Source == p.From.Alias && f.Target == p.To.Alias
+	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -284,11 +285,5 @@ func overwriteRemarks(p *plan.Plan, out *apply.Outcome) []string {
 }
 
 func countGroupsToCommit(p *plan.Plan) int {
-	n := 0
-	for _, g := range p.Groups {
-		if g.Action == plan.ActionCommit {
-			n++
-		}
-	}
-	return n
+	return lists.Count(p.Groups, func(g plan.Group) bool { return g.Action == plan.ActionCommit })
 }

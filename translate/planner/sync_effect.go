@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -121,10 +123,5 @@ func (d *Draft) hasBlockingNegativeOffset(g *groupDraft) bool {
 	if g.target == nil || !v.IsZero() && !v.Before(3, 5, 2) {
 		return false
 	}
-	for _, o := range g.target.Offsets.OrZero() {
-		if o.Offset < 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(g.target.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool { return o.Offset < 0 })
 }

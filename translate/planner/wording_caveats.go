@@ -45,11 +45,7 @@ func byPartition(s plan.CaveatSubject) string     { return fmt.Sprintf("%s-%d", 
 
 // countRecords formats the sum of the subjects' Records, which must all be set, such as "12 records".
 func countRecords(subjects []plan.CaveatSubject) string {
-	var total int64
-	for _, s := range subjects {
-		total += *s.Records
-	}
-	return count(total, "record")
+	return count(lists.Sum(subjects, func(s plan.CaveatSubject) int64 { return *s.Records }), "record")
 }
 
 // excludedGroupsCaveat lists the groups that were excluded by the group filter or as streams groups, and the flags that

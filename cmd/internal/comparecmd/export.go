@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -32,11 +33,8 @@ type exportResult struct {
 	omissions []string              // what the file lacks, and why
 }
 
-func (e exportResult) count(status compare.RecordStatus) (records int64) {
-	for _, t := range e.topics {
-		records += t.Counts[status]
-	}
-	return records
+func (e exportResult) count(status compare.RecordStatus) int64 {
+	return lists.Sum(e.topics, func(t compare.TopicResult) int64 { return t.Counts[status] })
 }
 
 func (e exportResult) hasUnreplicatedRecordsOf(report *compare.Report) bool {

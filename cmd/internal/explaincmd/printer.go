@@ -4,6 +4,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -32,11 +33,7 @@ func (p *markdownPrinter) line(text string) { p.lines = append(p.lines, text) }
 
 // terminalRows returns how many rows the collected lines take on the screen, where long lines wrap.
 func (p *markdownPrinter) terminalRows() int {
-	n := 0
-	for _, l := range p.lines {
-		n += 1 + max(0, term.DisplayWidth(l)-1)/p.screen.TextWidth()
-	}
-	return n
+	return lists.Sum(p.lines, func(l string) int { return 1 + max(0, term.DisplayWidth(l)-1)/p.screen.TextWidth() })
 }
 
 // excerpt adds as many whole blocks of the Markdown as fit in a limited number of terminal rows; the parameter most is

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -98,10 +99,7 @@ func (o *translateOptions) printReadStats(m *planning.Result) {
 	if len(parts) == 0 {
 		parts = []string{"no records"}
 	}
-	syncs := int64(0)
-	for _, x := range s.Syncs {
-		syncs += x.Records
-	}
+	syncs := lists.Sum(s.Syncs, func(x fetch.SyncStats) int64 { return x.Records })
 	round := func(d time.Duration) time.Duration { return d.Round(time.Millisecond) }
 	o.Streams.Messagef("read: %s, %s offset syncs; %s offsets in %s partitions, %s of them compared by "+
 		"records; time: offset syncs %v, log end offsets %v, records %v",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -135,15 +136,12 @@ func (c *TopicComparison) compareTimestampLimit(key string, sufficientMs int64) 
 }
 
 // SumOverPartitions adds up a count of records over the partitions of a source topic.
-func SumOverPartitions(f *flow.Flow, topic string, count func(flow.GroupPartition) int64) (records int64) {
+func SumOverPartitions(f *flow.Flow, topic string, count func(flow.GroupPartition) int64) int64 {
 	source := f.Src.Topic(topic)
 	if source == nil {
 		return 0
 	}
-	for _, p := range source.Partitions {
-		records += count(f.ResolveGroupPartition("", topic, p.ID))
-	}
-	return records
+	return lists.Sum(source.Partitions, func(p snapshot.Partition) int64 { return count(f.ResolveGroupPartition("", topic, p.ID)) })
 }
 
 var groupsByTopicCache flow.Cache[map[string]map[string]bool]

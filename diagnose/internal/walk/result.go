@@ -141,10 +141,5 @@ func (rs Results) Suspects() string {
 
 // Unprobed returns a missing topic about which --probe would tell more.
 func (rs Results) Unprobed() (Result, bool) {
-	for _, r := range rs.In(Untested) {
-		if r.Kind == steps.PolicyConsent && len(r.Cluster.Probes) == 0 {
-			return r, true
-		}
-	}
-	return Result{}, false
+	return lists.Find(rs.In(Untested), func(r Result) bool { return r.Kind == steps.PolicyConsent && len(r.Cluster.Probes) == 0 })
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -129,10 +130,7 @@ func canLoop(f *flow.Flow, topic string) bool {
 }
 
 func haltedFlow(f *flow.Flow) *flow.Flow {
-	for _, d := range directions(f) {
-		if activity.PausedOrStoppedState(d, flow.SourceConnectorClass) != "" {
-			return d
-		}
-	}
-	return nil
+	return lists.FindOrZero(directions(f), func(d *flow.Flow) bool {
+		return activity.PausedOrStoppedState(d, flow.SourceConnectorClass) != ""
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -130,12 +131,7 @@ func buildCatalogue() []Bug {
 func All() []Bug { return slices.Clone(catalogue()) }
 
 func Lookup(id string) (Bug, bool) {
-	for _, b := range catalogue() {
-		if strings.EqualFold(b.ID, id) {
-			return b, true
-		}
-	}
-	return Bug{}, false
+	return lists.Find(catalogue(), func(b Bug) bool { return strings.EqualFold(b.ID, id) })
 }
 
 // when returns a Condition that mm2doctor can test.

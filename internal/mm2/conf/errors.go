@@ -141,12 +141,9 @@ func CheckQuotesAndComments(e EffectiveSetting) *Error {
 
 // similarEntry finds a key that differs from name only in case or by a missing final "s".
 func (r *resolver) similarEntry(name string) (confdoc.PropertyEntry, bool) {
-	for _, e := range r.entries {
-		if strings.EqualFold(e.Key, name) || e.Key == strings.TrimSuffix(name, "s") {
-			return e, true
-		}
-	}
-	return confdoc.PropertyEntry{}, false
+	return lists.Find(r.entries, func(e confdoc.PropertyEntry) bool {
+		return strings.EqualFold(e.Key, name) || e.Key == strings.TrimSuffix(name, "s")
+	})
 }
 
 // guessAliases returns the aliases that have a bootstrap.servers key, to suggest a "clusters" line.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -57,10 +58,7 @@ func FindUnappliedSpec(resource *confdoc.Node) (signs []UnappliedSpec) {
 }
 
 func trueCondition(resource *confdoc.Node, kind string) *confdoc.Node {
-	for _, condition := range resource.AtPath("status", "conditions").ListItems() {
-		if condition.AtPath("type").ScalarText() == kind && strings.EqualFold(condition.AtPath("status").ScalarText(), "true") {
-			return condition
-		}
-	}
-	return nil
+	return lists.FindOrZero(resource.AtPath("status", "conditions").ListItems(), func(condition *confdoc.Node) bool {
+		return condition.AtPath("type").ScalarText() == kind && strings.EqualFold(condition.AtPath("status").ScalarText(), "true")
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -86,11 +87,8 @@ func (l *readLog) hasMarkers() bool {
 }
 
 // unreadCount returns how many offsets of r lie in the log and were not read.
-func (l *readLog) unreadCount(r proof.Range) (n int64) {
-	for _, part := range l.unread(r) {
-		n += part.Len()
-	}
-	return n
+func (l *readLog) unreadCount(r proof.Range) int64 {
+	return lists.Sum(l.unread(r), proof.Range.Len)
 }
 
 // holesIn yields the parts of r that were read and have no record.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -68,12 +69,9 @@ func (s *Survey) takeLogTraitsOf(other *Survey) {
 
 // firstRefusedIn leaves out a gap that is refused for a record beyond r, since the stream has yet to get there.
 func (s *Survey) firstRefusedIn(r proof.Range) (_ gap, isFound bool) {
-	for _, g := range s.account.gaps {
-		if g.isRefused && g.Intersect(r).Len() > 0 && (!g.hasTargetOnly || g.firstTargetOnly < r.End) {
-			return g, true
-		}
-	}
-	return gap{}, false
+	return lists.Find(s.account.gaps, func(g gap) bool {
+		return g.isRefused && g.Intersect(r).Len() > 0 && (!g.hasTargetOnly || g.firstTargetOnly < r.End)
+	})
 }
 
 func (s *Survey) takeRecordsOf(other *Survey) {

@@ -3,6 +3,7 @@ package loss
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -52,9 +53,7 @@ func (l LeftBehind) From(offset int64) (sum Count) {
 
 // OffsetsIn returns how many offsets of a hole the ranges can explain.
 func (l LeftBehind) OffsetsIn(h Hole) (offsets int64) {
-	for _, r := range l {
-		offsets += r.offsetsIn(h)
-	}
+	offsets = lists.Sum(l, func(r LeftRange) int64 { return r.offsetsIn(h) })
 	return min(offsets, h.Size())
 }
 

@@ -1,6 +1,10 @@
 package proof
 
-import "math"
+import (
+	"math"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+)
 
 // Index finds the records of a log by fingerprint, among those that were read.
 type Index struct {
@@ -11,10 +15,7 @@ type Index struct {
 
 // newIndex indexes the records of log that were read, including aborted ones but not transaction markers.
 func newIndex(log *Log) Index {
-	size := 0
-	for _, part := range log.Read {
-		size += len(part.Records)
-	}
+	size := lists.Sum(log.Read, func(part RecordRange) int { return len(part.Records) })
 	index := Index{occurrences: make(map[uint64]Range, size)}
 	for r := range log.Records(log.Range) {
 		if r.Kind == TransactionMarker {

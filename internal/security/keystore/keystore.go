@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
@@ -194,12 +195,9 @@ func findIssuer(of *x509.Certificate, among []*x509.Certificate) *x509.Certifica
 	if bytes.Equal(of.RawIssuer, of.RawSubject) {
 		return nil
 	}
-	for _, c := range among {
-		if bytes.Equal(of.RawIssuer, c.RawSubject) && of.CheckSignatureFrom(c) == nil {
-			return c
-		}
-	}
-	return nil
+	return lists.FindOrZero(among, func(c *x509.Certificate) bool {
+		return bytes.Equal(of.RawIssuer, c.RawSubject) && of.CheckSignatureFrom(c) == nil
+	})
 }
 
 func matchesKey(leaf *x509.Certificate, key crypto.PrivateKey) bool {

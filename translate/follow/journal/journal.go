@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -215,10 +216,7 @@ func (j *Journal) startFile(at time.Time, line []byte) error {
 }
 
 func (j *Journal) deleteOldFiles() error {
-	var total int64
-	for _, f := range j.files {
-		total += f.size
-	}
+	total := lists.Sum(j.files, func(f file) int64 { return f.size })
 	for total > j.maxBytes && len(j.files) > 1 {
 		if err := os.Remove(j.path(j.files[0])); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err

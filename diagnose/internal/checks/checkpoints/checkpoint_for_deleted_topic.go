@@ -69,12 +69,7 @@ func missingTopicsInScope(f *flow.Flow) []missingTopic {
 }
 
 func logShowsCommitAttempts(f *flow.Flow, group string) bool {
-	for _, message := range f.LogMessages("KAFKA-19107") {
-		if message.Group == group {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(f.LogMessages("KAFKA-19107"), func(message snapshot.LogMessage) bool { return message.Group == group })
 }
 
 // taskStillCommits reports whether the checkpoint task keeps committing c on the target, in every version that it may

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -348,12 +349,9 @@ func setConnectClusterStep(f *flow.Flow) repair.ResourceFieldStep {
 
 // mirrorWithOtherTarget returns a flow of the same Strimzi resource that has a different target cluster, or nil.
 func mirrorWithOtherTarget(f *flow.Flow) *flow.Flow {
-	for _, o := range f.Model.AllFlows {
-		if o.Mode == f.Mode && o.StrimziResource().Name == f.StrimziResource().Name && o.Target != f.Target {
-			return o
-		}
-	}
-	return nil
+	return lists.FindOrZero(f.Model.AllFlows, func(o *flow.Flow) bool {
+		return o.Mode == f.Mode && o.StrimziResource().Name == f.StrimziResource().Name && o.Target != f.Target
+	})
 }
 
 // syncedTopics returns the source topics that have offset syncs. It leaves out internal topics, and topics with the

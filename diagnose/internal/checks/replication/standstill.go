@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -60,10 +61,7 @@ var unreportedStallCache flow.Cache[*snapshot.UnknownReason]
 func unreportedStallReason(f *flow.Flow) *snapshot.UnknownReason {
 	return unreportedStallCache.PerFlow(f, func(f *flow.Flow) *snapshot.UnknownReason {
 		rows := slices.DeleteFunc(replicatedPartitions(f), func(row flow.GroupPartition) bool { return !HasUnreportedStall(row) })
-		var records int64
-		for _, row := range rows {
-			records += activity.Progress(row).Records
-		}
+		records := lists.Sum(rows, func(row flow.GroupPartition) int64 { return activity.Progress(row).Records })
 		why := fmt.Sprintf("nothing shows work on about %s in %s that no group consumes (such as %s-%d); if that stays so, "+
 			"check MirrorMaker 2's log for errors about these topics", finding.CountWithNoun(int(records), "record"),
 			finding.CountWithNoun(len(rows), "partition"), rows[0].Topic, rows[0].Part)

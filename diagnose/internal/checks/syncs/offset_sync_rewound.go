@@ -126,12 +126,9 @@ func (r syncRewind) unconsumedRepeats(row flow.GroupPartition) int64 {
 // groupThatReadsBothPasses returns a group for which those records exceed the budget for duplicates.
 func (r syncRewind) groupThatReadsBothPasses() (flow.GroupPartition, bool) {
 	budget := r.row.Flow.Model.MaxDuplicates()
-	for _, row := range r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part) {
-		if !row.GroupFilterDecision().IsExcluded() && r.unconsumedRepeats(row) > budget && outcome.LeftoverOf(row) == outcome.NoLeftover {
-			return row, true
-		}
-	}
-	return flow.GroupPartition{}, false
+	return lists.Find(r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part), func(row flow.GroupPartition) bool {
+		return !row.GroupFilterDecision().IsExcluded() && r.unconsumedRepeats(row) > budget && outcome.LeftoverOf(row) == outcome.NoLeftover
+	})
 }
 
 func (r syncRewind) partition() string { return fmt.Sprintf("%s-%d", r.row.Topic, r.row.Part) }

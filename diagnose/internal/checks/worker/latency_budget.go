@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 var latency = check.Check{
@@ -82,11 +82,8 @@ func (d commitDelay) shortest() intervalSetting { return slices.MinFunc(d.interv
 func (d commitDelay) longest() intervalSetting  { return slices.MaxFunc(d.intervals, compareIntervals) }
 func (d commitDelay) isLong() bool              { return d.seconds() > longDelaySeconds }
 
-func (d commitDelay) seconds() (sum int64) {
-	for _, i := range d.intervals {
-		sum += i.seconds
-	}
-	return sum
+func (d commitDelay) seconds() int64 {
+	return lists.Sum(d.intervals, func(i intervalSetting) int64 { return i.seconds })
 }
 
 func (d commitDelay) Finding() *finding.Finding {

@@ -71,12 +71,7 @@ func storeLoadUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 	reasons := []*snapshot.UnknownReason{
 		f.AssignedGroups.Reason(), f.Syncs.Reason(), f.Settings().UnknownReason,
 	}
-	for _, reason := range reasons {
-		if reason.IsRequestFailure() {
-			return reason
-		}
-	}
-	return nil
+	return lists.FindOrZero(reasons, (*snapshot.UnknownReason).IsRequestFailure)
 }
 
 // firstTaskStart returns when the longest-running checkpoint task entered RUNNING, in Unix milliseconds, or 0 if that
