@@ -130,9 +130,7 @@ func (b lintBlock) idleKeys() (names []string) {
 		if _, inConfig, ok := strings.Cut(name, ".config."); ok && strings.HasPrefix(name, "spec.") {
 			name = inConfig
 		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = lists.AppendNew(names, name)
 	}
 	return names
 }

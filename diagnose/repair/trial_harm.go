@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -103,10 +104,7 @@ func (t *trial) applicationTopics() (names []string) {
 }
 
 func without[T comparable](items, removed []T) []T {
-	isRemoved := map[T]bool{}
-	for _, item := range removed {
-		isRemoved[item] = true
-	}
+	isRemoved := lists.Set(removed)
 	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return isRemoved[item] })
 }
 

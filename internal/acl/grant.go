@@ -4,7 +4,6 @@ package acl
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -49,9 +48,7 @@ func MergeGrants(grants []Grant) []Grant {
 			index[g.Resource] = i
 		}
 		for _, operation := range g.Operations {
-			if !slices.Contains(out[i].Operations, operation) {
-				out[i].Operations = append(out[i].Operations, operation)
-			}
+			out[i].Operations = lists.AppendNew(out[i].Operations, operation)
 		}
 	}
 	return out

@@ -1,9 +1,8 @@
 package collect
 
 import (
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // checkpointedGroups returns the source groups that have a checkpoint or are assigned to a checkpoint task. The collector fetches them by
@@ -21,6 +20,5 @@ func checkpointedGroups(flows []snapshot.Flow, source string) []string {
 			}
 		}
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	return sorted.Set(out)
 }

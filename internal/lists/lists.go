@@ -61,3 +61,20 @@ func Sum[E any, N int | int64](items []E, amount func(E) N) (total N) {
 	}
 	return total
 }
+
+// AppendNew appends an item, unless the list has it already.
+func AppendNew[S ~[]E, E comparable](items S, item E) S {
+	if slices.Contains(items, item) {
+		return items
+	}
+	return append(items, item)
+}
+
+// Set returns a map in which the items are true. It is never nil, so that more can be added.
+func Set[E comparable](items []E) map[E]bool {
+	set := make(map[E]bool, len(items))
+	for _, item := range items {
+		set[item] = true
+	}
+	return set
+}

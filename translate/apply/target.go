@@ -3,10 +3,10 @@ package apply
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -74,8 +74,7 @@ func (g LiveGroup) CommittedTopics() (topics []string) {
 			topics = append(topics, tp.Topic)
 		}
 	}
-	slices.Sort(topics)
-	return slices.Compact(topics)
+	return sorted.Set(topics)
 }
 
 type LiveOffset struct {

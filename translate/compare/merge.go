@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // ShardFile is the result of one shard, as returned by ReadShardReport, and the name of its file.
@@ -48,9 +50,7 @@ func Merge(files []ShardFile) (*Report, error) {
 			if f.hasFailed() {
 				why = fmt.Sprintf("shard %s: %s", f.Shard, why)
 			}
-			if !slices.Contains(reasons, why) {
-				reasons = append(reasons, why)
-			}
+			reasons = lists.AppendNew(reasons, why)
 		}
 	}
 	for _, topic := range slices.Sorted(maps.Keys(partitionCounts)) {

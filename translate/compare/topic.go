@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -183,9 +184,7 @@ func (t *topic) addNote(text string)               { t.appendUnique(&t.out.Notes
 func (t *topic) appendUnique(texts *[]string, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if !slices.Contains(*texts, text) {
-		*texts = append(*texts, text)
-	}
+	*texts = lists.AppendNew(*texts, text)
 }
 
 func (t *topic) addMatcherResults(matchers []*partitionMatcher, listed *rangeList) {

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -84,9 +84,7 @@ func (r *runner) begin(ctx context.Context) error {
 		m.KeepHistoryOf(old)
 		r.wave.Moves = r.wave.Moves[:len(r.wave.Moves)-1]
 	}
-	if !slices.Contains(r.waves, r.wave) {
-		r.waves = append(r.waves, r.wave)
-	}
+	r.waves = lists.AppendNew(r.waves, r.wave)
 	r.wave.Moves = append(r.wave.Moves, m)
 
 	if !r.DryRun {

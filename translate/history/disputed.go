@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -49,9 +50,7 @@ func (h *History) MovesOfStay(e Entry) (ids []MoveID) {
 			if arrival.To.Alias != e.To.Alias {
 				break
 			}
-			if !slices.Contains(ids, arrival.ID()) {
-				ids = append(ids, arrival.ID())
-			}
+			ids = lists.AppendNew(ids, arrival.ID())
 		}
 	}
 	return ids

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -137,9 +138,7 @@ func (r *Reader) topicsByProducer(ctx context.Context, topics []string) (map[int
 		}
 		err = cmp.Or(err, active.Err)
 		for _, id := range active.IDs {
-			if !slices.Contains(topicsOf[id], active.Topic) {
-				topicsOf[id] = append(topicsOf[id], active.Topic)
-			}
+			topicsOf[id] = lists.AppendNew(topicsOf[id], active.Topic)
 		}
 	}
 	return topicsOf, err

@@ -1,8 +1,7 @@
 package planner
 
 import (
-	"slices"
-
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -28,9 +27,7 @@ type groupDraft struct {
 
 // remark adds a note that is shown with the group, once.
 func (g *groupDraft) remark(text string) {
-	if !slices.Contains(g.group.Remarks, text) {
-		g.group.Remarks = append(g.group.Remarks, text)
-	}
+	g.group.Remarks = lists.AppendNew(g.group.Remarks, text)
 }
 
 // reserveRows allocates room for the given number of rows at once. Call it before any row is added.

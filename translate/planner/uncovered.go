@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -110,10 +111,7 @@ func (p *drafter) routeOfFirst(topics []string) topicRoute {
 // filteredGroupsConsuming returns the groups that MirrorMaker 2's filter excludes, and that may have offsets in
 // the topics.
 func (p *drafter) filteredGroupsConsuming(topics []string) (ids []string) {
-	isAsked := map[string]bool{}
-	for _, topic := range topics {
-		isAsked[topic] = true
-	}
+	isAsked := lists.Set(topics)
 	isInAskedTopic := func(o snapshot.CommittedOffset) bool { return isAsked[o.Topic] }
 	for _, id := range p.excluded(filteredGroup, groupFilteredByDefault) {
 		if g := p.from.Group(id); g != nil && (g.Offsets.Unknown() || slices.ContainsFunc(g.Offsets.OrZero(), isInAskedTopic)) {

@@ -3,6 +3,8 @@ package search
 import (
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // TopicPairingMethod says how the target topic of a source topic was found: by --topic-map, by the same name, by that
@@ -74,9 +76,5 @@ func (n *TopicNameIndex) TargetCandidates(topic string) []Candidate {
 
 // setOf returns the names as a set.
 func setOf(names []string) map[string]bool {
-	set := make(map[string]bool, len(names))
-	for _, name := range names {
-		set[name] = true
-	}
-	return set
+	return lists.Set(names)
 }

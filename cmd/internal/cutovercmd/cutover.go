@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -119,9 +120,7 @@ func (o *cutoverOptions) acceptedIDs() (ids []string, _ error) {
 		if err != nil {
 			return nil, problem.Usagef("--accept %s: %v", text, err)
 		}
-		if !slices.Contains(ids, id) {
-			ids = append(ids, id)
-		}
+		ids = lists.AppendNew(ids, id)
 	}
 	return ids, nil
 }

@@ -4,7 +4,6 @@ package explaincmd
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -107,9 +107,7 @@ func explain(s *term.Streams, words string, full bool) error {
 func showBestMatch(s *term.Streams, words string, full bool) error {
 	names, notes := pagesForLogLine(words)
 	for _, name := range manual.NewIndex(codeTitles()).Search(words) {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = lists.AppendNew(names, name)
 	}
 	if len(names) == 0 {
 		return noPageError(words)

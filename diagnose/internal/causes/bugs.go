@@ -58,9 +58,7 @@ func addBugID(f *finding.Finding, id string, least finding.Severity) bool {
 	if f.Severity < least {
 		return false
 	}
-	if !slices.Contains(f.Bugs, id) {
-		f.Bugs = append(f.Bugs, id)
-	}
+	f.Bugs = lists.AppendNew(f.Bugs, id)
 	return true
 }
 

@@ -77,8 +77,7 @@ func expandPatterns(wanted []string, among []*flow.Flow, listed func(*flow.Flow)
 			names = append(names, text)
 		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return sorted.Set(names)
 }
 
 func filterByPatterns(names []string, scope []flow.NamePattern) []string {

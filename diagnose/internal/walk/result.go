@@ -114,9 +114,7 @@ func (rs Results) Summary() (text string) {
 
 func (rs Results) kinds() (names []string) {
 	for _, r := range rs {
-		if !slices.Contains(names, kindNames[r.Kind]) {
-			names = append(names, kindNames[r.Kind])
-		}
+		names = lists.AppendNew(names, kindNames[r.Kind])
 	}
 	return names
 }

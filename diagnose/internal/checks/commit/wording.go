@@ -1,13 +1,13 @@
 package commit
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // addGroupStateEvidence adds the group's state on a cluster as evidence.
@@ -55,8 +55,7 @@ func memberList(members []snapshot.Member) string {
 		}
 		names = append(names, name)
 	}
-	slices.Sort(names)
-	return flow.JoinTruncated(slices.Compact(names), 3)
+	return flow.JoinTruncated(sorted.Set(names), 3)
 }
 
 func describeGroupOnTargetCommand(f *flow.Flow, group, flag string) string {

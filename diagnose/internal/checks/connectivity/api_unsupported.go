@@ -2,7 +2,6 @@ package connectivity
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -10,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var apiUnsupported = check.Check{
@@ -41,8 +41,7 @@ func (p unsupportedReads) Finding() *finding.Finding {
 		api, _, _ := strings.Cut(r.API, " ")
 		apis = append(apis, api)
 	}
-	slices.Sort(apis)
-	apis = slices.Compact(apis)
+	apis = sorted.Set(apis)
 
 	release := p.cluster.Version.ValueOr("version not identifiable from their APIs")
 	fd := &finding.Finding{

@@ -115,9 +115,7 @@ func withWildcards(permissions []access.Operation) []access.Operation {
 		if p.Resource != "CLUSTER" && len(names[p.Resource]) > maxNamedResources {
 			p.Name = "*"
 		}
-		if !slices.Contains(out, p) {
-			out = append(out, p)
-		}
+		out = lists.AppendNew(out, p)
 	}
 	return out
 }
