@@ -121,18 +121,14 @@ func (x *Index) Search(query string) []string {
 // up at least half of a query of five or more words, the title and symptoms must have three words instead of two.
 func (x *Index) hasAnswer(words []string) bool {
 	needed := 2
-	if unknown := count(words, func(word string) bool { return x.pagesWithTerm[word] == 0 }); 2*unknown >= len(words) {
+	if unknown := lists.Count(words, func(word string) bool { return x.pagesWithTerm[word] == 0 }); 2*unknown >= len(words) {
 		needed = 3
 	}
 	return len(words) > 0 && slices.ContainsFunc(x.pages, func(p *indexedPage) bool {
-		prominent := count(words, func(word string) bool { return p.fields[titleField][word]+p.fields[symptomsField][word] > 0 })
-		anywhere := count(words, func(word string) bool { return p.fields[textField][word] > 0 })
+		prominent := lists.Count(words, func(word string) bool { return p.fields[titleField][word]+p.fields[symptomsField][word] > 0 })
+		anywhere := lists.Count(words, func(word string) bool { return p.fields[textField][word] > 0 })
 		return anywhere == len(words) || prominent >= min(needed, (len(words)+1)/2)
 	})
-}
-
-func count(words []string, matches func(string) bool) int {
-	return lists.Count(words, matches)
 }
 
 // rarity is BM25's inverse document frequency.

@@ -80,7 +80,7 @@ func ReadJournal(r io.Reader) (*JournalContents, error) {
 		if n == 1 { // a Windows editor may have added a byte order mark
 			line = bytes.TrimPrefix(line, []byte("\ufeff"))
 		}
-		if text := trimNewline(line); len(text) > 0 {
+		if text := bytes.TrimRight(line, "\r\n"); len(text) > 0 {
 			e, err := parseEntry(text)
 			switch {
 			case err != nil && (!whole || isTruncatedLine(text, err)):
@@ -121,13 +121,6 @@ func lineLimit(isHeader bool) limit.Size {
 func isTruncatedLine(line []byte, err error) bool {
 	var s *json.SyntaxError
 	return errors.As(err, &s) && s.Offset >= int64(len(line)) || bytes.IndexByte(line, 0) >= 0
-}
-
-func trimNewline(b []byte) []byte {
-	for len(b) > 0 && (b[len(b)-1] == '\n' || b[len(b)-1] == '\r') {
-		b = b[:len(b)-1]
-	}
-	return b
 }
 
 func parseEntry(b []byte) (JournalEntry, error) {

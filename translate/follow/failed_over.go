@@ -116,12 +116,8 @@ func (g *group) changedSinceSaved(source []wire.CommittedOffset) []wire.Committe
 	if len(g.translations) == 0 {
 		return source
 	}
-	return offsetsWhere(source, func(o wire.CommittedOffset) bool {
+	return lists.Filter(source, func(o wire.CommittedOffset) bool {
 		saved := g.translationFor(o.Topic, o.Partition)
 		return saved != nil && saved.commit() != o.Offset
 	})
-}
-
-func offsetsWhere(offsets []wire.CommittedOffset, matches func(wire.CommittedOffset) bool) []wire.CommittedOffset {
-	return lists.Filter(offsets, matches)
 }

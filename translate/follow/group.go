@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -230,7 +231,7 @@ func (g *group) observe(source, target []wire.CommittedOffset, there wire.GroupD
 		g.observeFirst(source, target, there, now)
 	}
 	if !slices.Equal(g.source, source) {
-		if changed := offsetsWhere(source, g.isChangedSourceOffset); len(changed) > 0 {
+		if changed := lists.Filter(source, g.isChangedSourceOffset); len(changed) > 0 {
 			g.movedAt = now
 			if g.isBackOnSource(changed, target) {
 				g.usedOnTarget, g.hasFailedOver = false, false

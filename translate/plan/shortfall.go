@@ -56,18 +56,14 @@ func (all Shortfalls) Ignoring(list IgnoreList, direction mm2.FlowID) Shortfalls
 
 // Open returns those that are not ignored. While there is one, its group cannot start on the target without harm.
 func (all Shortfalls) Open() Shortfalls {
-	return all.where(func(s Shortfall) bool { return !s.IsIgnored })
+	return lists.Filter(all, func(s Shortfall) bool { return !s.IsIgnored })
 }
 
 // WholeTopics returns those of topics that a group lacks, and LostRecords the others.
-func (all Shortfalls) WholeTopics() Shortfalls { return all.where(Shortfall.IsWholeTopic) }
+func (all Shortfalls) WholeTopics() Shortfalls { return lists.Filter(all, Shortfall.IsWholeTopic) }
 
 func (all Shortfalls) LostRecords() Shortfalls {
-	return all.where(func(s Shortfall) bool { return !s.IsWholeTopic() })
-}
-
-func (all Shortfalls) where(matches func(Shortfall) bool) Shortfalls {
-	return lists.Filter(all, matches)
+	return lists.Filter(all, func(s Shortfall) bool { return !s.IsWholeTopic() })
 }
 
 // Groups returns the sorted groups, each once.

@@ -38,11 +38,11 @@ const prefixEnds = "._-"
 // NewTopicNameIndex indexes the topic names of the source and the target cluster. mapped is --topic-map, from source
 // name to target name.
 func NewTopicNameIndex(sources, targets []string, mapped map[string]string) *TopicNameIndex {
-	n := &TopicNameIndex{mapped: mapped, targets: setOf(targets), prefixed: map[string][]string{}}
+	n := &TopicNameIndex{mapped: mapped, targets: lists.Set(targets), prefixed: map[string][]string{}}
 	for _, taken := range mapped {
 		delete(n.targets, taken)
 	}
-	isSource := setOf(sources)
+	isSource := lists.Set(sources)
 	for _, target := range slices.Sorted(slices.Values(targets)) {
 		if isSource[target] || !n.targets[target] {
 			continue
@@ -72,9 +72,4 @@ func (n *TopicNameIndex) TargetCandidates(topic string) []Candidate {
 		out = append(out, Candidate{name, PairedByPrefix})
 	}
 	return out
-}
-
-// setOf returns the names as a set.
-func setOf(names []string) map[string]bool {
-	return lists.Set(names)
 }

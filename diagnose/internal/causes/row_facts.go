@@ -37,7 +37,7 @@ func baseRow(f *flow.Flow, partition flow.GroupPartition, a outcome.Assessment, 
 	if cv, st := c.Get(); st == snapshot.Known {
 		row.Checkpoint = snapshot.KnownFact(finding.OffsetPair{Upstream: cv.Upstream, Downstream: cv.Downstream})
 	} else {
-		row.Checkpoint = reportFact(convertMissingFact[finding.OffsetPair](c), "checkpoint", unknown)
+		row.Checkpoint = reportFact(snapshot.ConvertMissingFact[finding.OffsetPair](c), "checkpoint", unknown)
 	}
 	if sourceOffset, st := partition.SourceOffset().Get(); st == snapshot.Known && sourceOffset >= 0 {
 		fillTranslation(partition, sourceOffset, &row, unknown)
@@ -81,14 +81,6 @@ func reportFact[T any](f snapshot.Fact[T], name string, unknown map[string]strin
 		return snapshot.Fact[T]{}
 	}
 	return f
-}
-
-// convertMissingFact converts an absent or unknown Fact to one of another type, keeping its state and reason.
-func convertMissingFact[T, F any](f snapshot.Fact[F]) snapshot.Fact[T] {
-	if f.Absent() {
-		return snapshot.AbsentFact[T]()
-	}
-	return snapshot.UnknownFact[T](f.Reason())
 }
 
 // notCheckedCodeByStage gives the finding code to list under "not checked" when a group partition's status is unknown at a stage.

@@ -3,7 +3,6 @@ package check
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -75,9 +74,4 @@ func SubjectsFromRows(rows []flow.GroupPartition) []finding.Subject {
 		out = append(out, row.FindingSubject())
 	}
 	return out
-}
-
-// RowsWhere returns the group partitions that satisfy keep, in a new slice.
-func RowsWhere(rows []flow.GroupPartition, keep func(flow.GroupPartition) bool) []flow.GroupPartition {
-	return lists.Filter(rows, keep)
 }

@@ -29,10 +29,10 @@ func addFlowVerdicts(model *flow.Model, r *finding.Report) {
 
 func verdictOfFlow(model *flow.Model, r *finding.Report, f *finding.FlowInfo) finding.Verdict {
 	part := finding.Report{Flows: []finding.FlowInfo{*f}}
-	part.Groups = where(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
-	part.Stages = where(r.Stages, func(s finding.StageStatus) bool { return s.Flow == f.Name })
-	part.SkippedGroups = where(r.SkippedGroups, func(s finding.SkippedGroups) bool { return s.Flow == f.Name })
-	part.Findings = where(r.Findings, func(fd finding.Finding) bool {
+	part.Groups = lists.Filter(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
+	part.Stages = lists.Filter(r.Stages, func(s finding.StageStatus) bool { return s.Flow == f.Name })
+	part.SkippedGroups = lists.Filter(r.SkippedGroups, func(s finding.SkippedGroups) bool { return s.Flow == f.Name })
+	part.Findings = lists.Filter(r.Findings, func(fd finding.Finding) bool {
 		isOfItsCluster := model.IsSameCluster(fd.Subject.Cluster, f.Source.Alias) || model.IsSameCluster(fd.Subject.Cluster, f.Target.Alias)
 		explains := func(g finding.GroupOutcome) bool { return g.Code == fd.CodeText && g.DecidingFlow == fd.Flow }
 		return fd.Flow == f.Name || fd.Flow == "" && (fd.Subject.Cluster == "" || isOfItsCluster) || slices.ContainsFunc(part.Groups, explains)
@@ -42,8 +42,4 @@ func verdictOfFlow(model *flow.Model, r *finding.Report, f *finding.FlowInfo) fi
 	}
 	mayHaveStopped := part.SuspectedStop != nil || f.SignOfStop != ""
 	return answer.Of(&part).Verdict(f.IsReadable && !mayHaveStopped && !f.MayLackRecords() && !hasUnknownFact(&part))
-}
-
-func where[T any](items []T, keep func(T) bool) []T {
-	return lists.Filter(items, keep)
 }

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 func needOfNewTopic(kind steps.Kind, brokers int, change func(*snapshot.Snapshot)) Result {
 	results := Needs(ordersRow(brokers, topicWith("other", 0), change), steps.CreateTargetTopics)
-	return results.where(func(r Result) bool { return r.Kind == kind })[0]
+	return lists.Filter(results, func(r Result) bool { return r.Kind == kind })[0]
 }
 
 func TestRulesOfApacheKafkaAreOnlyLikelyElsewhere(t *testing.T) {

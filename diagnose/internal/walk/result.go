@@ -91,17 +91,13 @@ type Results []Result
 
 // In returns the results in a state.
 func (rs Results) In(state State) Results {
-	return rs.where(func(r Result) bool { return r.State == state })
-}
-
-func (rs Results) where(holds func(Result) bool) Results {
-	return lists.Filter(rs, holds)
+	return lists.Filter(rs, func(r Result) bool { return r.State == state })
 }
 
 // Summary returns sentences, each after ". ", on what is ruled out and what is not. A kind of need is ruled out only if
 // it is met for every resource.
 func (rs Results) Summary() (text string) {
-	open := rs.where(func(r Result) bool { return r.State != Met }).kinds()
+	open := lists.Filter(rs, func(r Result) bool { return r.State != Met }).kinds()
 	met := slices.DeleteFunc(rs.In(Met).kinds(), func(kind string) bool { return slices.Contains(open, kind) })
 	if len(met) > 0 {
 		text += ". Ruled out: " + strings.Join(met, ", ")

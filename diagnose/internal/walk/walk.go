@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -71,10 +72,10 @@ func (w Walk) Cause() Results {
 			unmet = append(unmet, v.Results.In(Unmet)...)
 		}
 	}
-	if certain := unmet.where(func(r Result) bool { return !r.MayBeAllowed && !r.MayBeHarmless }); len(certain) > 0 {
+	if certain := lists.Filter(unmet, func(r Result) bool { return !r.MayBeAllowed && !r.MayBeHarmless }); len(certain) > 0 {
 		unmet = certain
 	}
-	return unmet.where(func(r Result) bool {
+	return lists.Filter(unmet, func(r Result) bool {
 		first := unmet[0]
 		isSameStep := r.Step == first.Step || r.Kind == steps.ACL && r.Principal == first.Principal
 		return r.Kind == first.Kind && r.Cluster == first.Cluster && isSameStep
@@ -95,7 +96,7 @@ func ExcessiveFactors(f *flow.Flow) Results {
 			all = append(all, testStep(f, id.Step(), subject{})...)
 		}
 	}
-	return all.where(func(r Result) bool { return r.State == Unmet && r.Kind == steps.Replicas && r.Limit > 0 })
+	return lists.Filter(all, func(r Result) bool { return r.State == Unmet && r.Kind == steps.Replicas && r.Limit > 0 })
 }
 
 type needsKey struct {

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 )
 
@@ -45,7 +46,7 @@ func findKnownBug(f *flow.Flow, rule ReportingRule, bug bugs.Bug) check.Problem 
 		severity = finding.Info
 	case rule.infoOnly && slices.ContainsFunc(impact.rows, staysAtNewestSync):
 		severity = finding.Info
-		impact.rows = check.RowsWhere(impact.rows, staysAtNewestSync)
+		impact.rows = lists.Filter(impact.rows, staysAtNewestSync)
 	case doesDamage && isSeenWithoutLog(f, rule, bug):
 		severity = finding.Error
 	case doesDamage: // only the log shows it; wrong offsets would get their own findings

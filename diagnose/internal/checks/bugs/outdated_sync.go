@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 )
@@ -28,7 +29,7 @@ func findEarlyTranslations(f *flow.Flow) check.Problem {
 	if version.IsZero() || !bug.AffectsVersion(version) || sinceStartMs > f.CheckpointDeadlineMs() {
 		return nil
 	}
-	rows := check.RowsWhere(f.GroupPartitions, usesOutdatedSync)
+	rows := lists.Filter(f.GroupPartitions, usesOutdatedSync)
 	if len(rows) == 0 {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -188,7 +189,7 @@ func declareOrSyncFixes(f *flow.Flow) []repair.Fix {
 	isAtHome := func(row flow.GroupPartition) bool {
 		return row.KnownToPassCheckpointFilters() && residence.MayLiveOnSource(f, row.Group)
 	}
-	residents := groupsOf(check.RowsWhere(f.GroupPartitions, isAtHome))
+	residents := groupsOf(lists.Filter(f.GroupPartitions, isAtHome))
 	if len(residents) == 0 {
 		return []repair.Fix{declare}
 	}

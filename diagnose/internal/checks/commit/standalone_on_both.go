@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -30,7 +31,7 @@ func findStandaloneOnBoth(f *flow.Flow, group string) check.Problem {
 	if f.Src.GroupHasRun(group) || f.Dst.GroupHasRun(group) {
 		return nil
 	}
-	for _, row := range check.RowsWhere(f.PartitionsOfGroup(group), isMeantToFailOver) {
+	for _, row := range lists.Filter(f.PartitionsOfGroup(group), isMeantToFailOver) {
 		commit := row.TargetCommit().OrZero()
 		switch series := commit.Series; {
 		case series.IsOfConsumer() && isRunningOnTarget(row, series) && isRunningOnSource(row, series):

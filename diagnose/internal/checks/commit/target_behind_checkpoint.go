@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -57,7 +58,7 @@ func (overdueCommit) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.StartMM2Fix(m.Flow)
 	}
 	words := repair.DeploymentPhrasesFor(m.Flow)
-	if rows := m.GroupPartitions(); len(rows) > 0 && len(check.RowsWhere(rows, links.MayBeForgotten)) == len(rows) {
+	if rows := m.GroupPartitions(); len(rows) > 0 && len(lists.Filter(rows, links.MayBeForgotten)) == len(rows) {
 		text := "Before 3.7.1, a restarted task never commits the earlier checkpoints of a lagging or idle group (KAFKA-15905), and " +
 			"another restart does not help. Set the offsets with mm2doctor translate. If " + words.LogLocation +
 			" has `Unable to sync offsets for consumer group`, the cause is that error instead."

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -162,7 +163,7 @@ func lacksOldSync(row flow.GroupPartition) bool {
 // partitionsWithoutOldSyncs counts the partitions that have groups for which lacksOldSync holds, and returns those groups.
 func partitionsWithoutOldSyncs(f *flow.Flow) (partitions int, groups []string) {
 	isCounted := map[kafka.TopicPartition]bool{}
-	for _, row := range check.RowsWhere(f.GroupPartitions, lacksOldSync) {
+	for _, row := range lists.Filter(f.GroupPartitions, lacksOldSync) {
 		isCounted[kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}], groups = true, append(groups, row.Group)
 	}
 	return len(isCounted), sorted.Set(groups)

@@ -148,7 +148,7 @@ func strandedGroups(f *flow.Flow, move *residence.UnrecordedMove) []string {
 	if !activity.StatusOf(f).AreCheckpointsAtRest() || !residence.JudgesOffsets(f) {
 		return nil
 	}
-	rows := check.RowsWhere(f.GroupPartitions, func(row flow.GroupPartition) bool {
+	rows := lists.Filter(f.GroupPartitions, func(row flow.GroupPartition) bool {
 		if row.Part < 0 || slices.Contains(move.Groups, row.Group) || !row.KnownToPassCheckpointFilters() || outcome.LeftoverOf(row) != outcome.NoLeftover {
 			return false
 		}
