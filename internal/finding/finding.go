@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -39,17 +40,17 @@ func (s Severity) String() string {
 func (s Severity) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
 func (s *Severity) UnmarshalText(b []byte) error {
-	for x := Info; x <= Error; x++ {
-		if x.String() == string(b) {
-			*s = x
-			return nil
-		}
+	named := SeverityNamed(string(b))
+	if named.String() != string(b) {
+		return fmt.Errorf("%q is not a severity", b)
 	}
-	if string(b) == "none" {
-		*s = 0
-		return nil
-	}
-	return fmt.Errorf("%q is not a severity", b)
+	*s = named
+	return nil
+}
+
+// SeverityNamed is the reverse of Severity.String. It returns 0 for an unknown name.
+func SeverityNamed(name string) Severity {
+	return lists.FindOrZero([]Severity{Info, Warning, Error}, func(s Severity) bool { return s.String() == name })
 }
 
 // Stage is one of the five things that must work for a group to fail over: replication, offset syncs, checkpoints, the commit on the

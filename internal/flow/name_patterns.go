@@ -90,6 +90,14 @@ func CompileNameMatcher(texts []string) (func(string) bool, error) {
 	return MatcherOfAny(patterns), nil
 }
 
+// NameFilterOf compiles the values of --group or --topic. Without any, or with an invalid one, which a plan refuses, every name matches.
+func NameFilterOf(patterns ...string) func(string) bool {
+	if matches, err := CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
+		return matches
+	}
+	return func(string) bool { return true }
+}
+
 // MatcherOfAny looks up plain names in a set, because a wave names each of its groups, which may be thousands.
 func MatcherOfAny(patterns []NamePattern) func(name string) bool {
 	isNamed := map[string]bool{}

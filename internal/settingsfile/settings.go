@@ -59,7 +59,7 @@ func Parse(name string, b []byte) (*Settings, error) {
 			case "severity":
 				err = p.parseSeverities(s, f.Value)
 			case "minSeverity":
-				if s.MinSeverity = severityOf(f.Value.ScalarText()); s.MinSeverity == 0 {
+				if s.MinSeverity = finding.SeverityNamed(f.Value.ScalarText()); s.MinSeverity == 0 {
 					err = p.fail(f.Value, fmt.Sprintf("%q is not a severity", f.Value.ScalarText()),
 						"use error, warning or info")
 				}

@@ -16,7 +16,7 @@ func (p parser) parseSeverities(s *Settings, n *confdoc.Node) error {
 		if why := FindingSelector(f.Key).InvalidReason(); why != "" {
 			return p.failAt(f.Line, f.Column, why, "correct the name")
 		}
-		v := severityOf(f.Value.ScalarText())
+		v := finding.SeverityNamed(f.Value.ScalarText())
 		if v == 0 {
 			return p.fail(f.Value, fmt.Sprintf("%q is not a severity", f.Value.ScalarText()),
 				"use error, warning or info; to suppress a rule, add an entry with a reason under ignore")
@@ -24,15 +24,6 @@ func (p parser) parseSeverities(s *Settings, n *confdoc.Node) error {
 		s.SeverityOverrides[FindingSelector(f.Key)] = v
 	}
 	return nil
-}
-
-func severityOf(text string) finding.Severity {
-	for _, s := range []finding.Severity{finding.Info, finding.Warning, finding.Error} {
-		if s.String() == text {
-			return s
-		}
-	}
-	return 0
 }
 
 // SeverityOverride returns the severity that the user has given f, or 0. The most specific selector wins: slug, then

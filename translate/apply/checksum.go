@@ -5,6 +5,8 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+
+	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
 )
 
 // JournalVersion is the format of new journals. Version 2 ends each line with a running checksum, so that a rollback never restores edited
@@ -33,7 +35,7 @@ func (c *checksumChain) next(entry []byte) string {
 }
 
 func (c *checksumChain) encodeLine(e JournalEntry) ([]byte, error) {
-	b, err := encodeEntry(e)
+	b, err := jsonfile.Encode(e)
 	if err != nil || c.disabled {
 		return b, err
 	}

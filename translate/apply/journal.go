@@ -2,7 +2,6 @@ package apply
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -175,12 +174,4 @@ func (j *FileJournal) Close() error {
 		err = errors.Join(err, os.Remove(j.path))
 	}
 	return err
-}
-
-func encodeEntry(e JournalEntry) ([]byte, error) {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(e)
-	return b.Bytes(), err
 }

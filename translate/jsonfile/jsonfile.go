@@ -24,11 +24,10 @@ func UnsupportedFormat(what string, has, knows int, tool string) error {
 	return fmt.Errorf("the %s has format %d, written by %s; this version reads formats up to %d: use the version that wrote it, or recreate it with this one", what, has, by, knows)
 }
 
-func Encode(v any, indent string) ([]byte, error) {
+func Encode(v any) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
-	enc.SetIndent("", indent)
 	err := enc.Encode(v)
 	return b.Bytes(), err
 }

@@ -72,7 +72,7 @@ func (p *Plan) digestMatches() bool {
 func (p *Plan) digest() string {
 	frame := *p
 	frame.Groups, frame.Digest = p.Groups[:0], ""
-	text, err := jsonfile.Encode(&frame, "")
+	text, err := jsonfile.Encode(&frame)
 	if err != nil {
 		return "" // a plan always encodes; an empty digest fails validation anyway
 	}

@@ -44,7 +44,7 @@ func (p *drafter) validateMaps() error {
 func (p *drafter) reportNoSuchGroups(existing map[string]bool) {
 	ids := slices.Collect(maps.Keys(existing))
 	for _, pattern := range p.sel.Groups {
-		if !existing[pattern] && !slices.ContainsFunc(ids, nameFilterOf(pattern)) {
+		if !existing[pattern] && !slices.ContainsFunc(ids, flow.NameFilterOf(pattern)) {
 			p.draft.report(noSuchGroup{pattern})
 		}
 	}
@@ -58,7 +58,7 @@ func (p *drafter) reportNoSuchTopics() {
 		return
 	}
 	for _, pattern := range p.sel.Topics {
-		matches := nameFilterOf(pattern)
+		matches := flow.NameFilterOf(pattern)
 		if !slices.ContainsFunc(topics, func(t snapshot.Topic) bool { return matches(t.Name) }) {
 			p.draft.report(noSuchTopic{pattern})
 		}
@@ -92,12 +92,4 @@ func (d *Draft) sourceTopics() map[string]bool {
 		topics[x.row.Topic] = true
 	}
 	return topics
-}
-
-// nameFilterOf compiles name patterns. Without patterns, or with an invalid one (which NewDraft reports), everything matches.
-func nameFilterOf(patterns ...string) func(string) bool {
-	if m, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
-		return m
-	}
-	return func(string) bool { return true }
 }

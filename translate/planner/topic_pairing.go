@@ -40,7 +40,7 @@ func TopicsNeedingTargetTopic(s *snapshot.Snapshot, alias string, sel Selection)
 		topics[x.Topic] = true
 	}
 
-	isGroup, isTopic := nameFilterOf(sel.Groups...), nameFilterOf(sel.Topics...)
+	isGroup, isTopic := flow.NameFilterOf(sel.Groups...), flow.NameFilterOf(sel.Topics...)
 	for _, g := range flow.ClusterByAlias(s, alias).Groups().OrZero() {
 		if len(sel.GrouplessOffsets) > 0 || !isGroup(g.ID) && len(sel.Overrides) == 0 {
 			continue

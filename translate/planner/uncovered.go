@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -67,7 +68,7 @@ func (p *drafter) reportMatchesOutsidePlan() {
 // not replicated, or is consumed only by groups that the group filter excludes, or by no selected group. The last case
 // is reported only if the pattern matches no planned topic.
 func (p *drafter) reportUncoveredTopics(pattern string, planned map[string]bool) {
-	isNamed := nameFilterOf(pattern)
+	isNamed := flow.NameFilterOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
 
 	var unreplicated, unconsumed []string
@@ -124,7 +125,7 @@ func (p *drafter) filteredGroupsConsuming(topics []string) (ids []string) {
 // reportUncoveredGroups reports the unreplicated topics in which the groups that match a --group pattern have offsets.
 // If there are none, and the pattern matches no planned group, it reports why the matching groups were excluded.
 func (p *drafter) reportUncoveredGroups(pattern string, planned map[string]bool) {
-	isNamed := nameFilterOf(pattern)
+	isNamed := flow.NameFilterOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
 
 	var topics []string

@@ -200,7 +200,7 @@ func (t *printer) writeProblemTable(limit int) error {
 	for _, row := range rows {
 		r := row.r
 		table.Add(t.clean(row.g.TargetGroup), t.clean(cmp.Or(r.TargetTopic, r.Topic)), strconv.Itoa(int(r.Partition)),
-			unlessUnknown(r, "before", formatCommit(r.CurrentCommit)), numberOrDash(r.TargetOffset), t.clean(describeProblems(r)))
+			unlessUnknown(r, "before", formatCommit(r.CurrentCommit)), numberOr(r.TargetOffset, "-"), t.clean(describeProblems(r)))
 	}
 	t.Blank()
 	return table.Render(&t.Buffer, t.Screen)

@@ -86,7 +86,7 @@ func WriteGrouplessOffsetsCSV(w io.Writer, p *plan.Plan) error {
 	var rows [][]string
 	for _, x := range positionsOf(p) {
 		if x.TargetOffset != nil {
-			rows = append(rows, []string{x.TargetTopic, strconv.Itoa(int(x.Partition)), numberOrDash(x.TargetOffset)})
+			rows = append(rows, []string{x.TargetTopic, strconv.Itoa(int(x.Partition)), numberOr(x.TargetOffset, "-")})
 		}
 	}
 	return csv.NewWriter(w).WriteAll(rows)
@@ -107,7 +107,7 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 			if x.positionImpact != nil {
 				again = FormatRange(x.ReRead, x.ReReadUpTo+x.NotMirrored)
 			}
-			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOrDash(x.Offset), t.clean(cmp.Or(x.TargetTopic, "-")), numberOrDash(x.TargetOffset), again, string(x.safety))
+			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOr(x.Offset, "-"), t.clean(cmp.Or(x.TargetTopic, "-")), numberOr(x.TargetOffset, "-"), again, string(x.safety))
 			if x.Verdict != exactness.Exact && x.Refusal == 0 || o.Verbose {
 				reasons.add(x.Because, fmt.Sprintf("%s-%d", x.Topic, x.Partition))
 			}

@@ -90,9 +90,9 @@ var partitionColumns = []struct {
 	}},
 	{term.Column{Title: "to", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
 		if r.RefusedOffset != nil {
-			return "(" + numberOrDash(r.RefusedOffset) + ")"
+			return "(" + numberOr(r.RefusedOffset, "-") + ")"
 		}
-		return numberOrDash(r.TargetOffset)
+		return numberOr(r.TargetOffset, "-")
 	}},
 	{term.Column{Title: "now", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
 		return unlessUnknown(r, "before", formatCommit(r.CurrentCommit))
@@ -113,7 +113,7 @@ var partitionColumns = []struct {
 		return formatAction(r)
 	}},
 	{term.Column{Title: "MM2 offset", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
-		return unlessUnknown(r, "mm2Expected", numberOrNone(r.MM2Offset))
+		return unlessUnknown(r, "mm2Expected", numberOr(r.MM2Offset, "none"))
 	}},
 	{term.Column{Title: "evidence"}, func(_ *plan.Group, r *plan.Row) string {
 		return cmp.Or(string(r.Level), "-")
@@ -144,13 +144,6 @@ func unlessUnknown(r *plan.Row, key, value string) string {
 	return value
 }
 
-func numberOrNone(n *int64) string {
-	if n == nil {
-		return "none"
-	}
-	return strconv.FormatInt(*n, 10)
-}
-
 func formatCommit(c *plan.CommittedOffset) string {
 	if c == nil {
 		return "none"
@@ -158,9 +151,9 @@ func formatCommit(c *plan.CommittedOffset) string {
 	return strconv.FormatInt(c.Offset, 10)
 }
 
-func numberOrDash(n *int64) string {
+func numberOr(n *int64, absent string) string {
 	if n == nil {
-		return "-"
+		return absent
 	}
 	return strconv.FormatInt(*n, 10)
 }

@@ -15,7 +15,7 @@ func checksumField(sum string) []byte { return fmt.Appendf(nil, `,"checksum":%q`
 func (s *State) textWithoutChecksum() ([]byte, error) {
 	c := *s
 	c.Checksum = ""
-	text, err := jsonfile.Encode(&c, "")
+	text, err := jsonfile.Encode(&c)
 	return bytes.TrimSpace(text), err
 }
 

@@ -78,7 +78,7 @@ func (o *Options) SaveState(ctx context.Context, m *Result, path string) error {
 	}
 	s := operations.StateOf(m.Plan, m.Ledgers)
 	if i := slices.IndexFunc(saved, func(old *statefile.State) bool { return old.IsBetween(s.SourceID, s.TargetID) }); i >= 0 {
-		isGroup, isTopic := selectedBy(o.Groups), selectedBy(o.Topics)
+		isGroup, isTopic := flow.NameFilterOf(o.Groups...), flow.NameFilterOf(o.Topics...)
 		s.CarryOver(saved[i], func(group, topic string) bool { return isGroup(group) && isTopic(topic) })
 	}
 	s.Facts = operations.FactsReader(m.Session, mm2.ParseFlowID(s.Flow))(ctx, s.Facts)
@@ -88,14 +88,6 @@ func (o *Options) SaveState(ctx context.Context, m *Result, path string) error {
 		return err
 	}
 	return writer.Save(s)
-}
-
-// selectedBy returns a function that reports whether the values of --group or --topic select a name. Without any, all are.
-func selectedBy(patterns []string) func(string) bool {
-	if matches, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 { // the plan has refused an invalid one
-		return matches
-	}
-	return func(string) bool { return true }
 }
 
 // NewFollower takes one of operations.SessionsByFlow. It returns the follower, which syncs group offsets to the target in

@@ -31,7 +31,7 @@ func (e *Explainer) explanationsInSettings(s symptom) (proposed []explanation) {
 			continue
 		}
 		turnsJobOff := slices.Contains(s.switches, l.original.Setting) && (l.original.Slug == slugs.RefreshDisabled || l.disablesAJob())
-		isInvalid := severityNamed(l.original.Severity) == finding.Error || l.rule().Has(finding.SuspectAsWarning)
+		isInvalid := finding.SeverityNamed(l.original.Severity) == finding.Error || l.rule().Has(finding.SuspectAsWarning)
 		switch {
 		case turnsJobOff:
 			text := strings.TrimSuffix(l.original.Cause, ".")

@@ -142,7 +142,7 @@ func (e *Explainer) candidateFromLintFinding(r snapshot.LintFinding) *candidate 
 		ID:           code.String(),
 		CodeText:     code.String(),
 		Slug:         r.Slug,
-		Severity:     severityNamed(r.Severity),
+		Severity:     cmp.Or(finding.SeverityNamed(r.Severity), finding.Info),
 		Stage:        finding.StageNone,
 		Flow:         r.Flow,
 		SubjectCount: 1,
@@ -176,15 +176,6 @@ func (e *Explainer) candidateFromLintFinding(r snapshot.LintFinding) *candidate 
 		}
 	}
 	return out
-}
-
-func severityNamed(text string) finding.Severity {
-	for _, s := range []finding.Severity{finding.Info, finding.Warning, finding.Error} {
-		if s.String() == text {
-			return s
-		}
-	}
-	return finding.Info
 }
 
 // mergeSameCode handles a problem that was found twice: by linting the configuration file (l), and by checking the
