@@ -18,10 +18,8 @@ import (
 type Prediction struct {
 	Outcome finding.FailoverOutcome
 	finding.ResumePoint
-	// If Outcome is unknown, UnknownReason says why, and MissingField names the value that is lacking, such as
-	// "committed.source".
-	UnknownReason *snapshot.UnknownReason
-	MissingField  string
+	// If Outcome is unknown, MissingField names the value that is lacking, such as "committed.source".
+	MissingField string
 	// DuplicatesAfterSync is the number of duplicates after the next group offset sync. It equals Duplicates if no
 	// commit is pending.
 	DuplicatesAfterSync *finding.CountRange

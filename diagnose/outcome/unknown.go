@@ -38,10 +38,9 @@ func unknownFailover(missing string, reason *snapshot.UnknownReason) Prediction 
 		why = fmt.Sprintf("the %s is unknown (%s)", factLabel(missing), why)
 	}
 	return Prediction{
-		Outcome:       finding.OutcomeUnknown,
-		MissingField:  missing,
-		UnknownReason: reason,
-		ResumePoint:   finding.ResumePoint{Why: why},
+		Outcome:      finding.OutcomeUnknown,
+		MissingField: missing,
+		ResumePoint:  finding.ResumePoint{Why: why},
 	}
 }
 
@@ -49,6 +48,5 @@ func unknownFailover(missing string, reason *snapshot.UnknownReason) Prediction 
 func (p *Prediction) setUndetermined(missingField, why string) {
 	p.Outcome = finding.OutcomeUnknown
 	p.MissingField = missingField
-	p.UnknownReason = snapshot.Undetermined(why)
 	p.Why = why
 }

@@ -16,10 +16,7 @@ import (
 )
 
 type SyncStats struct {
-	Start          int64 // the topic's log start offset when reading began
-	End            int64 // the topic's last stable offset when reading began
-	Records        int64
-	InvalidRecords int64
+	Records int64
 	// DualWriterPartitions lists the partitions whose offset syncs appear to come from two different MirrorMaker 2
 	// deployments.
 	DualWriterPartitions []kafka.TopicPartition
@@ -111,17 +108,15 @@ func (l *locator) readTopic(ctx context.Context, t *syncTopic) {
 		t.stats.Err = err
 		return
 	}
-	logs, err := cl.InternalTopics.Read(ctx, topic, nil, t.add)
-	t.stats.Start, t.stats.End, t.stats.Err = logs[0].Start, logs[0].End, err
+	_, t.stats.Err = cl.InternalTopics.Read(ctx, topic, nil, t.add)
 }
 
-// add processes the next record of the offset-syncs topic. Invalid records are only counted; MirrorMaker 2 would fail
+// add processes the next record of the offset-syncs topic. Invalid records are passed over; MirrorMaker 2 would fail
 // on them or skip them.
 func (t *syncTopic) add(r *kafka.Record) {
 	t.stats.Records++
 	s, _, err := formatters.DecodeOffsetSync(r.Key, r.Value)
 	if err != nil {
-		t.stats.InvalidRecords++
 		return
 	}
 	t.addSync(s, r.Offset, r.Timestamp)

@@ -11,7 +11,6 @@ import (
 // Refusal is a reason not to commit the offsets of a group or partition, with its finding code, cause and fix.
 type Refusal struct {
 	Code   finding.Code
-	Slug   finding.Slug // distinguishes causes that share a Code; may be empty
 	Reason string
 	Fix    string
 }

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -30,6 +29,6 @@ func (p *Plan) LowerUncertifiedLevels() *Refusal {
 	if p.Summary.EvidenceLevels = levels; !p.Options.RequireProof {
 		return nil
 	}
-	return &Refusal{Code: codes.PlanWouldSkip, Slug: slugs.NotProved, Fix: "create the plan again with this release",
+	return &Refusal{Code: codes.PlanWouldSkip, Fix: "create the plan again with this release",
 		Reason: "the plan was made with --require-proof, but by a release that did not account for all records below its offsets"}
 }

@@ -96,21 +96,20 @@ type LogPattern struct {
 // Bug describes one known Kafka bug or behaviour change. It has Conditions and Symptoms only if the generic known-bug finding (MM2D-601)
 // can report it; mm2doctor identifies other bugs by version and log messages.
 type Bug struct {
-	ID                    string // KAFKA-n or KIP-n; MINOR-n or PR-n for a pull request; BEHAVIOUR-name if there is no issue
-	Title                 string
-	Component             Component
-	Status                Status
-	Impact                Impact
-	RunsOn                []AffectedProcess
-	Affects               []VersionSpan
-	UnreleasedFixBranches []string    // release branches that have the fix but no release containing it
-	Since                 mm2.Version // if Affects is empty: the first release with the fix or change
-	TriggeredByRestart    bool        // the damage occurs when a task or worker starts
-	Effect                string
-	Conditions            []Condition // all must hold
-	Symptoms              []Symptom   // any one suffices
-	Logs                  []LogPattern
-	Workaround            string
+	ID                 string // KAFKA-n or KIP-n; MINOR-n or PR-n for a pull request; BEHAVIOUR-name if there is no issue
+	Title              string
+	Component          Component
+	Status             Status
+	Impact             Impact
+	RunsOn             []AffectedProcess
+	Affects            []VersionSpan
+	Since              mm2.Version // if Affects is empty: the first release with the fix or change
+	TriggeredByRestart bool        // the damage occurs when a task or worker starts
+	Effect             string
+	Conditions         []Condition // all must hold
+	Symptoms           []Symptom   // any one suffices
+	Logs               []LogPattern
+	Workaround         string
 }
 
 var catalogue = sync.OnceValue(buildCatalogue)

@@ -74,9 +74,6 @@ func TestCatalogueMatchesReferenceList(t *testing.T) {
 			if !slices.Equal(b.UnfixedMinorVersions(), k.NotFixedOn) {
 				t.Errorf("not fixed on %v, want %v", b.UnfixedMinorVersions(), k.NotFixedOn)
 			}
-			if !slices.Equal(b.UnreleasedFixBranches, k.BranchOnly) {
-				t.Errorf("branches %v, want %v", b.UnreleasedFixBranches, k.BranchOnly)
-			}
 			for _, l := range k.Logs {
 				if !slices.ContainsFunc(b.Logs, func(p LogPattern) bool {
 					return p.Level == l[0] && strings.Trim(p.Match.String(), ".*") == strings.Trim(l[1], ".*") && p.Cause == l[2]

@@ -5,14 +5,13 @@ import "github.com/mm2doctor/mm2doctor/internal/tristate"
 func checkpointTaskBugs() []Bug {
 	return []Bug{
 		{
-			ID:                    "KAFKA-14545",
-			Component:             ComponentCheckpointTask,
-			Status:                Fixed,
-			Impact:                MissingOffset,
-			Affects:               spans("2.4.0..3.4.1"),
-			UnreleasedFixBranches: []string{"3.3"},
-			Title:                 "One null committed offset stops checkpoints for all groups of a task",
-			Effect:                "A group with a null offset on one partition makes every poll of its task fail. None of the task's groups get checkpoints, and the task reports RUNNING.",
+			ID:        "KAFKA-14545",
+			Component: ComponentCheckpointTask,
+			Status:    Fixed,
+			Impact:    MissingOffset,
+			Affects:   spans("2.4.0..3.4.1"),
+			Title:     "One null committed offset stops checkpoints for all groups of a task",
+			Effect:    "A group with a null offset on one partition makes every poll of its task fail. None of the task's groups get checkpoints, and the task reports RUNNING.",
 			Conditions: []Condition{when("a group of the checkpoint task has a negative committed offset on the "+
 				"source", func(f *FlowFacts) tristate.Value { return f.SourceNullOffset })},
 			Symptoms: []Symptom{signSilentTask},
