@@ -31,7 +31,12 @@ func (a *Flags) AddApplyFlags(c *cobra.Command) {
 		"watch the offsets this long, to detect consumers that commit without joining the group; "+
 			"without this flag, an apply does not watch groups whose members are known to have stopped earlier")
 	a.quietPeriodFlag = f.Lookup("quiet-period")
-	f.BoolVar(&a.Refresh, "refresh", false, "replan groups whose source offsets have changed since the plan was created, instead of refusing them")
+}
+
+// AddRefreshFlag is for the commands that have a plan to refresh, which a rollback has not.
+func (a *Flags) AddRefreshFlag(c *cobra.Command) {
+	c.Flags().BoolVar(&a.Refresh, "refresh", false,
+		"replan groups whose source offsets have changed since the plan was created, instead of refusing them")
 }
 
 // idleCheckDuration returns the value for apply.Options, in which 0 is the default, and a negative duration is none.

@@ -34,7 +34,6 @@ not needed. The rollback writes its own journal, which translate rollback can un
 	},
 		"specify the journal directory: mm2doctor follow rollback mm2doctor-a-b-follow mm2.properties --to 10m")
 	o.Flags.AddApplyFlags(c)
-	c.Flags().Lookup("refresh").Hidden = true
 	c.Flags().StringVar(&to, "to", "", "time to roll back to: RFC 3339, a duration ago (10m), or start (before the journal's first write)")
 	return c
 }

@@ -33,6 +33,7 @@ The plan contains no credentials. They come from CONFIG (the same mm2.properties
   mm2doctor translate apply --resume failover.journal mm2.properties`,
 	}, runApply, "specify the plan: mm2doctor translate apply plan.json mm2.properties (create it with translate --plan-out plan.json)")
 	o.Flags.AddApplyFlags(c)
+	o.Flags.AddRefreshFlag(c)
 	o.AddReadRateFlag(c) // for --refresh
 	c.Flags().StringVar(&o.Resume, "resume", "", "resume the run recorded in this journal")
 	c.Flags().BoolVar(&o.SourceLost, "source-lost", false, "assume that the cluster translated from is lost, and use the source offsets stored in the plan")

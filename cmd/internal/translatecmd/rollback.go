@@ -25,7 +25,6 @@ writes its own journal.`,
 		Example: "  mm2doctor translate rollback failover.journal mm2.properties",
 	}, runRollback, "specify the journal: mm2doctor translate rollback mm2doctor-a-b-TIME.journal mm2.properties")
 	o.Flags.AddApplyFlags(c)
-	c.Flags().Lookup("refresh").Hidden = true
 	cmdline.SetShortHelp(c, "yes", "dry-run", "journal", "verbose")
 	return c
 }

@@ -83,6 +83,7 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 	o.PlanFlags().AddTo(c)
 	f.Lookup("source-lost").Usage += "; without a terminal or a state file, it may need --mm2-version"
 	o.Flags.AddApplyFlags(c)
+	o.Flags.AddRefreshFlag(c)
 	c.AddCommand(newApply(s), newVerify(s), newRollback(s))
 	cmdline.SetShortHelp(c, "group", "flow", "apply", "yes", "source-lost", "state", "plan-out", "reverse")
 	return c
