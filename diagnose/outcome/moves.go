@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // SyncsNoOffsets describes a return flow, after its name.
@@ -61,10 +62,8 @@ func withoutFailoversToLostSource(model *flow.Model, out []finding.GroupOutcome)
 
 // withDepartedGroups adds an outcome for each group that has finished its move, and that no flow checks.
 func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding.GroupOutcome {
-	isChecked := map[string]bool{} // with two flows, each usually excludes the groups of the other
-	for _, g := range out {
-		isChecked[g.Group] = true
-	}
+	// With two flows, each usually excludes the groups of the other.
+	isChecked := lists.SetOf(out, func(g finding.GroupOutcome) string { return g.Group })
 	for _, f := range model.Flows {
 		retirement := residence.DepartureOf(f).Retirement
 		for _, id := range residence.DepartedGroups(f) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -89,10 +90,7 @@ func (p *printer) describeExcludedGroups(g *finding.SkippedGroups) string {
 	if len(g.Examples) == 0 {
 		return text
 	}
-	names := make([]string, len(g.Examples))
-	for i, n := range g.Examples {
-		names[i] = p.clean(n)
-	}
+	names := lists.Map(g.Examples, p.clean)
 	if g.Count > len(names) {
 		names = append(names, fmt.Sprintf("and %s more", finding.FormatCount(g.Count-len(names))))
 	}

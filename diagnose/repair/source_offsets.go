@@ -95,10 +95,7 @@ func (m *flowModel) checkStopped(connectors []string, what string) *objection {
 }
 
 func deleteSourceOffsetsByTombstone(f *flow.Flow, partitions []sourcePartition) finding.FixStep {
-	lines := make([]string, len(partitions))
-	for i, partition := range partitions {
-		lines[i] = offsetRecord(f, partition, "NULL")
-	}
+	lines := lists.Map(partitions, func(partition sourcePartition) string { return offsetRecord(f, partition, "NULL") })
 	writeTo := func(quotedTopic string) shell.Statement {
 		return feed(shell.File{Name: "tombstones.txt", Lines: lines}, produceKeyedRecordsCommand(f.Dst, quotedTopic)+" --property null.marker=NULL")
 	}
@@ -125,10 +122,7 @@ func offsetRecord(f *flow.Flow, partition sourcePartition, value string) string 
 }
 
 func offsetRecords(f *flow.Flow, offsets []sourceOffset) shell.File {
-	lines := make([]string, len(offsets))
-	for i, o := range offsets {
-		lines[i] = offsetRecord(f, o.Partition, finding.JSONText(o.Offset))
-	}
+	lines := lists.Map(offsets, func(o sourceOffset) string { return offsetRecord(f, o.Partition, finding.JSONText(o.Offset)) })
 	return shell.File{Name: "offsets.txt", Lines: lines}
 }
 

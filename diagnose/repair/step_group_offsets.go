@@ -103,11 +103,7 @@ const resetTableHeader = "NEW-OFFSET"
 
 // ResetToEarliestSteps returns a step for each row that sets the group to the start of the target partition.
 func ResetToEarliestSteps(rows []flow.GroupPartition, text string) []Step {
-	steps := make([]Step, len(rows))
-	for i, row := range rows {
-		steps[i] = ResetOffsetStep{Text: text, Row: row, To: Earliest}
-	}
-	return steps
+	return lists.Map(rows, func(row flow.GroupPartition) Step { return ResetOffsetStep{Text: text, Row: row, To: Earliest} })
 }
 
 // RecommitOffsetStep returns a step that commits a group's present target offset again. That renews the commit's
@@ -153,10 +149,7 @@ func (deleteOffsetsStep) apply(*flowModel) {} // the model holds no offsets
 
 // deleteOffsetsCommand also succeeds if the group is gone, as it is after the deletion of its last offsets.
 func deleteOffsetsCommand(rows []flow.GroupPartition) shell.Statement {
-	partitions := make([]string, len(rows))
-	for i, row := range rows {
-		partitions[i] = fmt.Sprint(row.Part)
-	}
+	partitions := lists.Map(rows, func(row flow.GroupPartition) string { return fmt.Sprint(row.Part) })
 	first := rows[0]
 	options := "--delete-offsets --group " + finding.ShellQuote(first.Group) +
 		" --topic " + finding.ShellQuote(first.TargetTopicName+":"+strings.Join(partitions, ","))

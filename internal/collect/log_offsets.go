@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -165,12 +166,8 @@ func topicsOfMembers(groups []snapshot.Group) map[string]bool {
 
 // shareTopics returns the topics of a share group, including those in which it has no start offset yet.
 func shareTopics(g *snapshot.Group) map[string]bool {
-	out := map[string]bool{}
 	ps, _ := g.SharePositions.Get()
-	for _, p := range ps {
-		out[p.Topic] = true
-	}
-	return out
+	return lists.SetOf(ps, func(p snapshot.SharePosition) string { return p.Topic })
 }
 
 func (cl *cluster) logOffsetQueries(names []string) []wire.ListOffsetsQuery {

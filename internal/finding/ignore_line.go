@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // IgnoreEntry is an entry for the ignore list of .mm2doctor.yaml that a fix proposes. Only Rule and Reason are required.
@@ -18,10 +19,7 @@ type IgnoreEntry struct {
 
 // IgnoreLine returns the setting with these entries. It is in YAML's flow style, which stays valid when the screen wraps it.
 func IgnoreLine(entries ...IgnoreEntry) string {
-	texts := make([]string, len(entries))
-	for i, e := range entries {
-		texts[i] = e.String()
-	}
+	texts := lists.Map(entries, IgnoreEntry.String)
 	return "`ignore: [" + strings.Join(texts, ", ") + "]`"
 }
 

@@ -16,6 +16,7 @@ func Filter[S ~[]E, E any](items S, keep func(E) bool) (kept S) {
 
 // Map returns the result of convert for each item.
 func Map[E, R any](items []E, convert func(E) R) (results []R) {
+	results = slices.Grow(results, len(items))
 	for _, item := range items {
 		results = append(results, convert(item))
 	}
@@ -72,9 +73,14 @@ func AppendNew[S ~[]E, E comparable](items S, item E) S {
 
 // Set returns a map in which the items are true. It is never nil, so that more can be added.
 func Set[E comparable](items []E) map[E]bool {
-	set := make(map[E]bool, len(items))
+	return SetOf(items, func(item E) E { return item })
+}
+
+// SetOf is the Set of the items' keys.
+func SetOf[E any, K comparable](items []E, keyOf func(E) K) map[K]bool {
+	set := map[K]bool{}
 	for _, item := range items {
-		set[item] = true
+		set[keyOf(item)] = true
 	}
 	return set
 }

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 const (
@@ -88,11 +89,7 @@ func quoteText(text string) string {
 }
 
 func quoteTexts(texts []string) string {
-	quoted := make([]string, len(texts))
-	for i, text := range texts {
-		quoted[i] = quoteText(text)
-	}
-	return strings.Join(quoted, continuation)
+	return strings.Join(lists.Map(texts, quoteText), continuation)
 }
 
 func wrapParagraphs(paragraphs []string, width int) (lines []string) {

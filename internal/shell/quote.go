@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // Quote returns s as one word of a command.
@@ -33,9 +35,5 @@ func quoteBytes(s string) string {
 }
 
 func quoteAll(words []string, separator string) string {
-	quoted := make([]string, len(words))
-	for i, word := range words {
-		quoted[i] = Quote(word)
-	}
-	return strings.Join(quoted, separator)
+	return strings.Join(lists.Map(words, Quote), separator)
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/olekukonko/tablewriter"
 	"github.com/olekukonko/tablewriter/pkg/twwidth"
 	"github.com/olekukonko/tablewriter/tw"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // MaxTableRows limits the rows that a table displays. More are unreadable, and tablewriter takes seconds for 100,000 rows.
@@ -116,10 +118,7 @@ func (t *Table) WithinWidth(width int) *Table {
 			continue
 		}
 		out.Columns = without(out.Columns, i)
-		rows := make([][]string, len(out.rows))
-		for r, row := range out.rows {
-			rows[r] = without(row, i)
-		}
+		rows := lists.Map(out.rows, func(row []string) []string { return without(row, i) })
 		out.rows = rows
 	}
 	return &out

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 const (
@@ -70,10 +71,7 @@ func (c *Client) ListOffsets(ctx context.Context, queries []ListOffsetsQuery) []
 }
 
 func routeByLeader[K comparable](ctx context.Context, c *Client, keys []K, tp func(K) kafka.TopicPartition, try int) (map[int32][]K, map[K]error) {
-	tps := make([]kafka.TopicPartition, 0, len(keys))
-	for _, k := range keys {
-		tps = append(tps, tp(k))
-	}
+	tps := lists.Map(keys, tp)
 	led, missed := c.leadersOf(ctx, tps, try > 0)
 	parts, bad := map[int32][]K{}, map[K]error{}
 	for i, k := range keys {

@@ -27,10 +27,7 @@ func (w wireCluster) ClusterID(ctx context.Context) (string, error) {
 }
 
 func (w wireCluster) Groups(ctx context.Context, ids []string) map[string]LiveGroup {
-	refs := make([]wire.GroupIDAndType, 0, len(ids))
-	for _, id := range ids {
-		refs = append(refs, wire.GroupIDAndType{ID: id})
-	}
+	refs := lists.Map(ids, func(id string) wire.GroupIDAndType { return wire.GroupIDAndType{ID: id} })
 	// Fetch the offsets first, so that a member that joins between the two requests is noticed.
 	offsets := w.Offsets(ctx, ids)
 	states := w.c.DescribeGroups(ctx, refs)
@@ -145,10 +142,9 @@ func (w wireCluster) Topics(ctx context.Context, names []string) map[string]Live
 }
 
 func (w wireCluster) Epochs(ctx context.Context, queries []EpochQuery) []EpochEnd {
-	qs := make([]wire.EpochQuery, 0, len(queries))
-	for _, q := range queries {
-		qs = append(qs, wire.EpochQuery{Topic: q.Topic, Partition: q.Partition, Epoch: q.Epoch})
-	}
+	qs := lists.Map(queries, func(q EpochQuery) wire.EpochQuery {
+		return wire.EpochQuery{Topic: q.Topic, Partition: q.Partition, Epoch: q.Epoch}
+	})
 	out := make([]EpochEnd, 0, len(qs))
 	for _, a := range w.c.OffsetForLeaderEpoch(ctx, qs) {
 		out = append(out, EpochEnd{End: a.EndOffset, IsOfEarlierEpoch: a.FoundEpoch != a.Epoch, Err: a.Err})
@@ -197,10 +193,9 @@ func (w wireCluster) DeleteGroup(ctx context.Context, group string) error {
 }
 
 func (w wireCluster) AlterShare(ctx context.Context, group string, values []PartitionCommit) WriteResult {
-	ss := make([]wire.ShareStartOffset, 0, len(values))
-	for _, v := range values {
-		ss = append(ss, wire.ShareStartOffset{Topic: v.Topic, Partition: v.Partition, Offset: v.Offset})
-	}
+	ss := lists.Map(values, func(v PartitionCommit) wire.ShareStartOffset {
+		return wire.ShareStartOffset{Topic: v.Topic, Partition: v.Partition, Offset: v.Offset}
+	})
 	rs, err := w.c.AlterShareOffsets(ctx, group, ss)
 	a := WriteResult{Err: err, PartitionErrors: map[kafka.TopicPartition]error{}}
 	for i, r := range rs {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // topicPart is one shard's result for a topic.
@@ -37,10 +38,7 @@ func mergeTopic(topic string, parts []topicPart, partitionCount int, allowed []R
 			doubt("the shards did not compare the same target topic and fields; run all shards again")
 		}
 	}
-	covered := map[int]bool{}
-	for _, p := range out.Partitions {
-		covered[int(p.Partition)] = true
-	}
+	covered := lists.SetOf(out.Partitions, func(p PartitionResult) int { return int(p.Partition) })
 	if len(parts) == 0 {
 		doubt("no shard covered this topic; if topics or configurations changed between the runs, run all shards again")
 	} else if len(covered) < partitionCount {

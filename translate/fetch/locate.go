@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
@@ -175,10 +176,7 @@ func translateOnce(
 	begun = time.Now()
 	l.translateByRecords(ctx)
 	l.findTargetSigns(ctx)
-	searches := make([]*holeSearch, len(l.pairs))
-	for i, p := range l.pairs {
-		searches[i] = p.newHoleSearch()
-	}
+	searches := lists.Map(l.pairs, (*partitionPair).newHoleSearch)
 	l.findHoles(ctx, searches, rereader)
 	l.stats.CompareDuration = time.Since(begun)
 	if err := context.Cause(ctx); err != nil && wire.AsDeadlineError(err) == nil { // after --deadline, return the partial results

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
@@ -73,10 +74,7 @@ func (l *locator) syncTopicsToRead() (topics []*syncTopic) {
 				parts:   map[kafka.TopicPartition]*syncRecipients{},
 			})
 		}
-		sourceOffsets := make([]int64, len(p.indexes))
-		for n, index := range p.indexes {
-			sourceOffsets[n] = l.positions[index].Offset
-		}
+		sourceOffsets := lists.Map(p.indexes, func(index int) int64 { return l.positions[index].Offset })
 		p.nearbySyncs = ranges.NewSyncSelector(sourceOffsets)
 		topics[i].addRecipient(p)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -58,10 +59,7 @@ func epochLimits(ctx context.Context, c *wire.Client, queries []wire.EpochQuery)
 	if c == nil {
 		return nil
 	}
-	topics := make([]string, len(queries))
-	for i, q := range queries {
-		topics[i] = q.Topic
-	}
+	topics := lists.Map(queries, func(q wire.EpochQuery) string { return q.Topic })
 	leaders := leaderEpochs(ctx, c, topics)
 	limits, isAsked := map[wire.EpochQuery]int64{}, map[wire.EpochQuery]bool{}
 	var ended []wire.EpochQuery

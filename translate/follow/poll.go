@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -78,10 +79,7 @@ func (f *Follower) describeOnSource(ctx context.Context, groups []*group) map[st
 	if !f.isTwoWay {
 		return nil
 	}
-	refs := make([]wire.GroupIDAndType, len(groups))
-	for i, g := range groups {
-		refs[i] = wire.GroupIDAndType{ID: g.id, Type: g.kind}
-	}
+	refs := lists.Map(groups, func(g *group) wire.GroupIDAndType { return wire.GroupIDAndType{ID: g.id, Type: g.kind} })
 	return f.source.client.DescribeGroups(ctx, refs)
 }
 
@@ -108,10 +106,7 @@ func (f *Follower) groupsToPoll(ctx context.Context, now time.Time) (out []*grou
 	slices.SortFunc(quiet, func(a, b *group) int { return a.lastSeen.Compare(b.lastSeen) })
 	turn := min(len(quiet), max(idleGroupsPerRound, 1+len(quiet)/idleGroupRounds))
 	out, quiet = append(out, quiet[:turn]...), append(outside, quiet[turn:]...)
-	ids := make([]string, len(quiet))
-	for i, g := range quiet {
-		ids[i] = g.id
-	}
+	ids := lists.Map(quiet, func(g *group) string { return g.id })
 	positions := f.source.client.FetchCommittedOffsets(ctx, ids)
 	for _, g := range quiet {
 		if p := positions[g.id]; p.Err != nil || !slices.Equal(p.Offsets, g.source) {

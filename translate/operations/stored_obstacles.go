@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -64,10 +65,7 @@ func obstaclesOfState(s *statefile.State) (out []ledgerObstacles) {
 // ledgersOfHeldEntries returns an empty ledger for each partition that has a held entry, but no ledger. Earlier releases
 // stored none without topic ids.
 func ledgersOfHeldEntries(s *statefile.State) (out []statefile.Ledger) {
-	hasLedger := map[statefile.LedgerKey]bool{}
-	for _, l := range s.Ledgers {
-		hasLedger[l.LedgerKey] = true
-	}
+	hasLedger := lists.SetOf(s.Ledgers, func(l statefile.Ledger) statefile.LedgerKey { return l.LedgerKey })
 	for _, e := range s.Positions {
 		if e.Obstacle != proof.Unaccounted || hasLedger[e.LedgerKey()] {
 			continue

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // MM2Action is an operator action needed before or after applying a plan, such as stopping MirrorMaker 2. The concrete commands depend on
@@ -68,10 +69,7 @@ func (p *Plan) fillFix(f *finding.Finding) {
 		return
 	}
 	steps := p.Groups[at].Persistence.Steps
-	texts := make([]string, len(steps))
-	for i, s := range steps {
-		texts[i] = s.Text
-	}
+	texts := lists.Map(steps, func(s finding.FixStep) string { return s.Text })
 	f.Fixes = []finding.Fix{{Mode: f.Fixes[0].Mode, Text: "In this order: " + strings.Join(texts, "; ") + ".", Steps: steps}}
 	if slices.Contains(p.Groups[at].Persistence.Actions, ApplySavedPlan) {
 		f.Fixes[0].Options = []option.Option{option.PlanOut}

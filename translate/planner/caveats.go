@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -135,10 +136,7 @@ func (p *drafter) reportProducerTopics() {
 	}
 	var subjects []plan.CaveatSubject
 	for _, g := range p.draft.groups {
-		isCovered := map[string]bool{}
-		for _, x := range g.rows {
-			isCovered[x.row.TargetTopic] = true
-		}
+		isCovered := lists.SetOf(g.rows, func(x *rowDraft) string { return x.row.TargetTopic })
 		for topic := range g.rowsByTopic {
 			if !isCovered[topic] && !g.isShare && !p.isChained(topic) && p.lacksOffsetIn(g, topic) {
 				subjects = append(subjects, plan.CaveatSubject{Group: g.group.Group, Topic: topic})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
 
@@ -20,10 +21,7 @@ func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
 		return false
 	}
 
-	topics := make([]string, len(saved))
-	for i, key := range saved {
-		topics[i] = key.topic
-	}
+	topics := lists.Map(saved, func(key rowKey) string { return key.topic })
 	isTwoWay := p.sel.Move != nil && p.sel.Move.IsTwoWay
 	return residence.MayHaveLostOnlyStandby(p.flow, id, topics, isTwoWay)
 }

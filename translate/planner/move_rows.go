@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -43,10 +44,7 @@ func (p *drafter) completeMove() {
 		if g.isShare { // its rows cover all partitions already
 			continue
 		}
-		planned := map[kafka.TopicPartition]bool{}
-		for _, x := range g.rows {
-			planned[x.row.TargetPartition()] = true
-		}
+		planned := lists.SetOf(g.rows, func(x *rowDraft) kafka.TopicPartition { return x.row.TargetPartition() })
 
 		streams := p.streamsOf(g)
 		for _, name := range slices.Sorted(maps.Keys(streams)) {

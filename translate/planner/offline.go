@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -15,11 +16,7 @@ import (
 // requests.
 func TranslateOffline(s *snapshot.Snapshot, requests []TranslationRequest) []TranslationResult {
 	o := newOfflineTranslator(s)
-	results := make([]TranslationResult, len(requests))
-	for i, request := range requests {
-		results[i] = o.translate(request)
-	}
-	return results
+	return lists.Map(requests, o.translate)
 }
 
 // offlineTranslator translates offsets from a snapshot, and caches what the groups of a partition share.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -35,10 +36,7 @@ type TargetCandidates map[string][]SampledTargetTopic
 // TopicsNeedingTargetTopic returns the selected source topics that have offsets to translate, and so need a target
 // topic found by content.
 func TopicsNeedingTargetTopic(s *snapshot.Snapshot, alias string, sel Selection) []string {
-	topics := map[string]bool{}
-	for _, x := range sel.GrouplessOffsets {
-		topics[x.Topic] = true
-	}
+	topics := lists.SetOf(sel.GrouplessOffsets, func(x plan.GrouplessOffset) string { return x.Topic })
 
 	isGroup, isTopic := flow.NameFilterOf(sel.Groups...), flow.NameFilterOf(sel.Topics...)
 	for _, g := range flow.ClusterByAlias(s, alias).Groups().OrZero() {

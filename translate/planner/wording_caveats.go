@@ -31,11 +31,7 @@ func groupSubjects(ids []string) []plan.CaveatSubject {
 
 // listSubjects returns an abbreviated list of the subjects. name formats each one, and is one of the functions below.
 func listSubjects(subjects []plan.CaveatSubject, name func(plan.CaveatSubject) string) string {
-	names := make([]string, len(subjects))
-	for i, s := range subjects {
-		names[i] = name(s)
-	}
-	return abbreviatedList(names)
+	return abbreviatedList(lists.Map(subjects, name))
 }
 
 func byGroup(s plan.CaveatSubject) string         { return s.Group }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -146,10 +147,7 @@ func (m *report) markdown(w io.Writer, command string) error {
 				fmt.Fprintf(&b, "\n%s more groups, not shown here.\n", finding.FormatCount(len(m.rows)-i))
 				break
 			}
-			cells := make([]string, len(r))
-			for j, c := range r {
-				cells[j] = escapeMarkdown(c)
-			}
+			cells := lists.Map(r, escapeMarkdown)
 			fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
 			if i == 0 {
 				b.WriteString("|" + strings.Repeat("---|", len(r)) + "\n")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
@@ -130,11 +131,7 @@ func (l *Locator) AccountFor(proposals []account.Proposal) (_ *account.Account, 
 }
 
 func (l *Locator) accountProposals(proposals []*Proposal) []account.Proposal {
-	asked := make([]account.Proposal, len(proposals))
-	for i, p := range proposals {
-		asked[i] = l.accountProposal(p)
-	}
-	return asked
+	return lists.Map(proposals, l.accountProposal)
 }
 
 // accountProposal converts p for package account, and adds the best result of an earlier check, so that the target log

@@ -1,6 +1,10 @@
 package search
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+)
 
 // ReplicationTraits describes what a replicator preserves of a topic. The zero value means that no records were sampled, or that they differ.
 type ReplicationTraits struct {
@@ -309,9 +313,6 @@ func SampleFingerprints(topic []PartitionReader, mask RecordFields) (map[uint64]
 	if err != nil {
 		return nil, err
 	}
-	ids := make(map[uint64]bool, len(s.records))
-	for _, r := range s.records {
-		ids[mask.id(r)] = true
-	}
+	ids := lists.SetOf(s.records, mask.id)
 	return ids, nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -22,10 +23,7 @@ func (s *State) CarryOver(earlier *State, isSelected func(group, topic string) b
 	s.UsedOnTarget, s.FailedOver = earlier.UsedOnTarget, earlier.FailedOver
 	s.Subscriptions, s.FirstPartitions = earlier.Subscriptions, earlier.FirstPartitions
 
-	hasOffsets := map[string]bool{}
-	for _, e := range s.Positions {
-		hasOffsets[e.Group] = true
-	}
+	hasOffsets := lists.SetOf(s.Positions, func(e Entry) string { return e.Group })
 	s.Vanished = maps.Clone(earlier.Vanished)
 	maps.DeleteFunc(s.Vanished, func(group string, _ int64) bool { return hasOffsets[group] })
 
@@ -80,10 +78,7 @@ func mayBeTruncatedBetween(before, now LogEnds) bool {
 
 // carryOverLedgers keeps the ledgers of other partitions. Each names the logs for which it holds, so none can mislead.
 func (s *State) carryOverLedgers(earlier *State) {
-	isSaved := map[LedgerKey]bool{}
-	for _, l := range s.Ledgers {
-		isSaved[l.LedgerKey] = true
-	}
+	isSaved := lists.SetOf(s.Ledgers, func(l Ledger) LedgerKey { return l.LedgerKey })
 	for _, l := range earlier.Ledgers {
 		if !isSaved[l.LedgerKey] {
 			s.Ledgers = append(s.Ledgers, l)

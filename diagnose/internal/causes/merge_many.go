@@ -57,10 +57,7 @@ func noteOtherSubjects(f *finding.Finding, merged []*candidate) {
 	if len(others) == 0 {
 		return
 	}
-	subjects := map[mergeKey]bool{}
-	for _, c := range others {
-		subjects[c.mergeKey()] = true
-	}
+	subjects := lists.SetOf(others, (*candidate).mergeKey)
 	noun, name := "group", f.Subject.Group
 	if others[0].check.SplitBy == finding.PerTopic {
 		noun, name = "topic", f.Subject.Topic

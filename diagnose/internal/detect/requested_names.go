@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -23,10 +24,7 @@ var (
 
 func (d *detector) checkRequestedNames(groups, topics []flow.NamePattern) {
 	for _, f := range d.model.Flows {
-		exists := map[string]bool{} // spares a search for each of thousands of plain names
-		for _, id := range groupIDs(f) {
-			exists[id] = true
-		}
+		exists := lists.Set(groupIDs(f)) // spares a search for each of thousands of plain names
 		for _, m := range groups {
 			if flow.IsLiteralPattern(m.Text) && exists[m.Text] {
 				continue

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -48,10 +49,7 @@ func incompleteGroupListOf(f *flow.Flow) (list finding.IncompleteGroupList, isIn
 // countOutOfScope counts the groups that a filter leaves out, and that no flow judges. Only the first few of each flow are named,
 // so of the others, one that another flow judges is counted all the same.
 func countOutOfScope(r *finding.Report) (count int) {
-	isCounted := map[string]bool{}
-	for _, g := range r.Groups {
-		isCounted[g.Group] = true
-	}
+	isCounted := lists.SetOf(r.Groups, func(g finding.GroupOutcome) string { return g.Group })
 	for _, excluded := range r.SkippedGroups {
 		if excluded.Filter == 0 {
 			continue

@@ -4,14 +4,12 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // markIdleFlows finds the flows that have no bearing on the verdict, such as the opposite direction of a two-way file.
 func markIdleFlows(r *finding.Report) {
-	isBusy := map[string]bool{}
-	for _, g := range r.Groups {
-		isBusy[g.Flow] = true
-	}
+	isBusy := lists.SetOf(r.Groups, func(g finding.GroupOutcome) string { return g.Flow })
 	for _, f := range r.Findings {
 		isBusy[f.Flow] = isBusy[f.Flow] || f.Severity > finding.Info
 	}

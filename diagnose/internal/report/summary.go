@@ -127,10 +127,8 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	if s.ExpectedGroups == 0 {
 		return
 	}
-	isChecked := map[string]bool{} // with two flows, each usually excludes the groups of the other
-	for _, g := range r.Groups {
-		isChecked[g.Group] = true
-	}
+	// With two flows, each usually excludes the groups of the other.
+	isChecked := lists.SetOf(r.Groups, func(g finding.GroupOutcome) string { return g.Group })
 	s.ExcludedTopics = sorted.Set(topics)
 	names := slices.DeleteFunc(slices.Clone(s.ExcludedTopics), func(topic string) bool {
 		return slices.Contains(r.Groups[0].ExcludedTopics, topic) && r.Groups[0].Outcome == finding.OutcomeExcluded // the example names it

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
@@ -74,10 +75,7 @@ func (c *cluster) consumerOutput(topic string, fits func(*toolOutput) bool) *too
 // mergeSyncs merges two dumps of the offset-syncs topic. For a source partition that is in both, it uses only the later dump, because
 // repeated syncs would look like offsets going backwards.
 func mergeSyncs(earlier, later []mm2.OffsetSync) []mm2.OffsetSync {
-	shown := map[kafka.TopicPartition]bool{}
-	for _, s := range later {
-		shown[s.TopicPartition()] = true
-	}
+	shown := lists.SetOf(later, func(s mm2.OffsetSync) kafka.TopicPartition { return s.TopicPartition() })
 	return append(slices.DeleteFunc(slices.Clone(earlier), func(s mm2.OffsetSync) bool { return shown[s.TopicPartition()] }), later...)
 }
 

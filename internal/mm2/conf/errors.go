@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Error is a problem in a configuration file, with its position, its reason and a suggested fix.
@@ -81,12 +81,7 @@ func (r *resolver) clusterAliases() ([]string, error) {
 	if err := CheckClusterCount(r.props); err != nil {
 		return nil, err
 	}
-	var out []string
-	for _, a := range list {
-		if a != "" && !slices.Contains(out, a) {
-			out = append(out, a)
-		}
-	}
+	out := sorted.ByFirstOccurrence(lists.Filter(list, func(alias string) bool { return alias != "" }))
 	if len(out) > 0 {
 		return out, nil
 	}

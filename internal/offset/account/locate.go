@@ -3,6 +3,7 @@ package account
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -171,10 +172,7 @@ func (s *Survey) mayHaveDeleted(time int64) bool {
 
 // hasAnyOf reports whether any source record that was read equals one of the given records.
 func (s *Survey) hasAnyOf(records []proof.Record) bool {
-	wanted := make(map[uint64]bool, len(records))
-	for _, r := range records {
-		wanted[r.Fingerprint] = true
-	}
+	wanted := lists.SetOf(records, func(r proof.Record) uint64 { return r.Fingerprint })
 	for r := range s.source.Records(s.Source.Range) {
 		if wanted[r.Fingerprint] {
 			return true

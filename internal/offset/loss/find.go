@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
@@ -125,10 +126,7 @@ func (e Evidence) syncPairs() []proof.OffsetPair {
 	if len(e.Syncs) == 0 {
 		return nil
 	}
-	pairs := make([]proof.OffsetPair, 0, len(e.Syncs))
-	for _, s := range e.Syncs {
-		pairs = append(pairs, pairOf(s))
-	}
+	pairs := lists.Map(e.Syncs, pairOf)
 	first, last := pairs[0], pairs[len(pairs)-1]
 	for _, h := range e.Tracked {
 		isOfTheseLogs := first.Target <= h.Target.Start && h.Target.End <= last.Target && h.Source.End <= e.Source.End

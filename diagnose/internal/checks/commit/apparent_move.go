@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -95,10 +96,7 @@ func (p apparentMoves) homesLine() string {
 	if len(p.groups) > maxNamedHomes && p.areAllGroups() {
 		return "`homes: {\"*\"" + home + "}`"
 	}
-	entries := make([]string, len(p.groups))
-	for i, group := range p.groups {
-		entries[i] = finding.YAMLScalar(flow.QuotePattern(group)) + home
-	}
+	entries := lists.Map(p.groups, func(group string) string { return finding.YAMLScalar(flow.QuotePattern(group)) + home })
 	return "`homes: {" + strings.Join(entries, ", ") + "}`"
 }
 

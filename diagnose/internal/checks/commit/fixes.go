@@ -6,8 +6,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // stopConsumersFix returns a fix that stops the group's consumers on the target, so that MirrorMaker 2 can commit its
@@ -51,15 +53,8 @@ func excludeGroupsFix(f *flow.Flow, rows []flow.GroupPartition, text string) rep
 }
 
 // groupsOf returns each group once, in the order of the rows.
-func groupsOf(rows []flow.GroupPartition) (groups []string) {
-	seen := map[string]bool{}
-	for _, row := range rows {
-		if !seen[row.Group] {
-			seen[row.Group] = true
-			groups = append(groups, row.Group)
-		}
-	}
-	return groups
+func groupsOf(rows []flow.GroupPartition) []string {
+	return sorted.ByFirstOccurrence(lists.Map(rows, func(row flow.GroupPartition) string { return row.Group }))
 }
 
 // failBackFix returns a fix that translates the groups' progress on the target back to the source.

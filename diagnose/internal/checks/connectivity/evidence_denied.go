@@ -2,7 +2,6 @@ package connectivity
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -13,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var evidenceDenied = check.Check{
@@ -39,8 +39,7 @@ type deniedReads struct {
 
 func (p deniedReads) Finding() *finding.Finding {
 	reasons := lists.Map(p.requests, func(r *snapshot.UnknownReason) string { return r.API + ": " + r.Why })
-	slices.Sort(reasons)
-	reasons = slices.Compact(reasons)
+	reasons = sorted.Set(reasons)
 
 	c := p.cluster
 	fd := &finding.Finding{
