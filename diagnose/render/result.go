@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -188,10 +189,7 @@ func fingerprint(seen map[string]int, f *finding.Finding, s location) string {
 	if s.Partition != nil {
 		part = fmt.Sprint(*s.Partition)
 	}
-	at := s.Key
-	if at == "" {
-		at = strings.TrimSpace(s.line())
-	}
+	at := cmp.Or(s.Key, strings.TrimSpace(s.line()))
 	h := sha256.New()
 	for _, x := range []string{f.ID, string(f.Slug), f.Flow, s.path, at, s.Group, s.Topic, part, s.Connector, s.Cluster} {
 		fmt.Fprintf(h, "%d:%s,", len(x), x)

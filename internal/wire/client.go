@@ -7,6 +7,7 @@
 package wire
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -149,9 +150,7 @@ func NewClient(cfg Config) (*Client, error) {
 		connectErrors:      map[string]*InitialConnectionError{},
 		logins:             map[string]loginState{},
 	}
-	if c.cfg.ClientID == "" {
-		c.cfg.ClientID = "mm2doctor"
-	}
+	c.cfg.ClientID = cmp.Or(c.cfg.ClientID, "mm2doctor")
 	if c.pacer = cfg.Pacer; c.pacer == nil {
 		c.pacer = new(Pacers).For(cfg.Alias, RateLimit{}, func(string) {})
 	}
@@ -243,12 +242,7 @@ func (c *Client) anyNode(try int) node {
 			all = append(all, node{-1, b})
 		}
 	}
-	ids := make([]int32, 0, len(c.brokers))
-	for id := range c.brokers {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	for _, id := range ids {
+	for _, id := range slices.Sorted(maps.Keys(c.brokers)) {
 		if !slices.ContainsFunc(all, func(n node) bool { return n.addr == c.brokers[id] }) {
 			all = append(all, node{id, c.brokers[id]})
 		}

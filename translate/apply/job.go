@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -130,10 +131,7 @@ func newJobs(p *plan.Plan, l *JournalContents) []*groupJob {
 	var out []*groupJob
 	for i := range p.Groups {
 		g := &p.Groups[i]
-		j := &groupJob{plan: g, group: g.TargetGroup, groupType: kafka.GroupType(g.Type)}
-		if j.group == "" {
-			j.group = g.Group
-		}
+		j := &groupJob{plan: g, group: cmp.Or(g.TargetGroup, g.Group), groupType: kafka.GroupType(g.Type)}
 		var tr *groupHistory
 		if l != nil {
 			tr = l.history[j.group]

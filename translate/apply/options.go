@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -47,9 +48,7 @@ type Options struct {
 }
 
 func (o *Options) setDefaults() {
-	if o.IdleCheckDuration == 0 {
-		o.IdleCheckDuration = DefaultQuietPeriod
-	}
+	o.IdleCheckDuration = cmp.Or(o.IdleCheckDuration, DefaultQuietPeriod)
 	if o.BatchSize <= 0 {
 		o.BatchSize = 50
 	}

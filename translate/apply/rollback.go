@@ -47,10 +47,7 @@ func rollbackPlan(j *JournalContents, doubts map[string]suspectGroup, o Options)
 	}
 	var gone []string
 	for _, g := range was.Groups {
-		id := g.TargetGroup
-		if id == "" {
-			id = g.Group
-		}
+		id := cmp.Or(g.TargetGroup, g.Group)
 		tr := j.history[id]
 		d, isInDoubt := doubts[id]
 		if isInDoubt {

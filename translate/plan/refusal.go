@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -19,9 +20,7 @@ func (r *Refusal) Error() string { return fmt.Sprintf("%s: %s; %s", r.Code, r.Re
 
 // CheckAge returns a refusal if the plan is older than limit, or dated that far in the future, and nil otherwise. A limit of 0 means MaxAge.
 func (p *Plan) CheckAge(now time.Time, limit time.Duration) *Refusal {
-	if limit == 0 {
-		limit = MaxAge
-	}
+	limit = cmp.Or(limit, MaxAge)
 	made, err := time.Parse(time.RFC3339, p.CreatedAt)
 	next := "create a new plan: mm2doctor translate CONFIG --plan-out plan.json"
 	switch old := now.Sub(made); {

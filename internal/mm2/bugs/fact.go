@@ -2,36 +2,31 @@ package bugs
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // allHold is a three-valued AND: No if any argument is No, otherwise Unknown if any is Unknown.
 func allHold(as ...tristate.Value) tristate.Value {
-	out := tristate.Yes
-	for _, t := range as {
-		if t == tristate.No {
-			return tristate.No
-		}
-		if t == tristate.Unknown {
-			out = tristate.Unknown
-		}
+	switch {
+	case slices.Contains(as, tristate.No):
+		return tristate.No
+	case slices.Contains(as, tristate.Unknown):
+		return tristate.Unknown
 	}
-	return out
+	return tristate.Yes
 }
 
 // anyHolds is a three-valued OR: Yes if any argument is Yes, otherwise Unknown if any is Unknown.
 func anyHolds(as ...tristate.Value) tristate.Value {
-	out := tristate.No
-	for _, t := range as {
-		if t == tristate.Yes {
-			return tristate.Yes
-		}
-		if t == tristate.Unknown {
-			out = tristate.Unknown
-		}
+	switch {
+	case slices.Contains(as, tristate.Yes):
+		return tristate.Yes
+	case slices.Contains(as, tristate.Unknown):
+		return tristate.Unknown
 	}
-	return out
+	return tristate.No
 }
 
 // Fact holds a value that is known, known not to exist, or unknown. The zero value is unknown.

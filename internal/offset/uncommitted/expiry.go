@@ -1,5 +1,7 @@
 package uncommitted
 
+import "cmp"
+
 // shortestDefaultRetentionMs is the default of offsets.retention.minutes before Kafka 2.0 (KIP-186).
 const shortestDefaultRetentionMs = 24 * 60 * 60 * 1000
 
@@ -19,10 +21,7 @@ type Expiry struct {
 
 // IsPossible reports whether the group may have consumed records that the source still holds, under a commit that has expired.
 func (e Expiry) IsPossible() bool {
-	retentionMs := e.RetentionMs
-	if retentionMs == 0 {
-		retentionMs = shortestDefaultRetentionMs
-	}
+	retentionMs := cmp.Or(e.RetentionMs, shortestDefaultRetentionMs)
 	// A commit is never older than the records that it has passed.
 	areAllRecordsNewer := e.OldestRecordAgeMs > 0 && e.OldestRecordAgeMs < retentionMs
 	return !e.IsSubscribed && !e.ExpiresAsAWhole && !areAllRecordsNewer
