@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // waitCommand returns the mm2doctor command to rerun if the verdict is unknown or pending because MirrorMaker 2 is
@@ -64,10 +65,7 @@ func (p *printer) verifyCommand(fixes []*finding.Fix) string {
 
 // longestWait returns "" if all fixes take effect at once.
 func longestWait(fixes []*finding.Fix) string {
-	seconds := 0
-	for _, fix := range fixes {
-		seconds = max(seconds, fix.WaitSeconds)
-	}
+	seconds := lists.Max(fixes, func(fix *finding.Fix) int { return fix.WaitSeconds })
 	if seconds == 0 {
 		return ""
 	}

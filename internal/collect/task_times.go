@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 )
@@ -103,9 +104,6 @@ func withTimes(f *snapshot.Flow, states statusRecords) []snapshot.TaskStatus {
 	return tasks
 }
 
-func newestTime(tasks []snapshot.TaskStatus) (newest int64) {
-	for _, t := range tasks {
-		newest = max(newest, t.Time)
-	}
-	return newest
+func newestTime(tasks []snapshot.TaskStatus) int64 {
+	return lists.Max(tasks, func(t snapshot.TaskStatus) int64 { return t.Time })
 }

@@ -2,6 +2,8 @@ package flow
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // Whoever asks whether MirrorMaker 2 has worked recently takes the time from this file. Each is in Unix ms, and 0 if there
@@ -19,11 +21,8 @@ func (f *Flow) LastCheckpointTime() int64 {
 	return f.Model.WriteTime(f.CheckpointSummary.OrZero().LastRecordTime)
 }
 
-func (f *Flow) LastStoredOffsetTime() (at int64) {
-	for _, stored := range f.foundConnectorOffsets() {
-		at = max(at, f.Model.WriteTime(stored.Time))
-	}
-	return at
+func (f *Flow) LastStoredOffsetTime() int64 {
+	return lists.Max(f.foundConnectorOffsets(), func(stored snapshot.ConnectorOffset) int64 { return f.Model.WriteTime(stored.Time) })
 }
 
 // CheckpointTime returns when the group's newest checkpoint for the partition was written.

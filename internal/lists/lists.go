@@ -84,3 +84,11 @@ func SetOf[E any, K comparable](items []E, keyOf func(E) K) map[K]bool {
 	}
 	return set
 }
+
+// Max returns the greatest amount of an item, and at least 0.
+func Max[E any, N int | ~int64](items []E, amount func(E) N) (greatest N) {
+	for _, item := range items {
+		greatest = max(greatest, amount(item))
+	}
+	return greatest
+}

@@ -3,6 +3,7 @@ package fetch
 import (
 	"errors"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
@@ -35,12 +36,10 @@ func (l *locator) certify(p *partitionPair, finder *search.Locator, at []int, pr
 // the offset syncs instead. It gives them an account.Account of the records that were read, so that the plan can check
 // whether that bound skips any.
 func (l *locator) accountForBounds(finder *search.Locator, at []int) {
-	var unlocated []int
-	for _, i := range at {
-		if found := l.answers[i].RecordMatch; found != nil && found.Verdict == search.Unverified && !found.AreSyncsRefuted {
-			unlocated = append(unlocated, i)
-		}
-	}
+	unlocated := lists.Filter(at, func(i int) bool {
+		found := l.answers[i].RecordMatch
+		return found != nil && found.Verdict == search.Unverified && !found.AreSyncsRefuted
+	})
 	if len(unlocated) == 0 {
 		return
 	}

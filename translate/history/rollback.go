@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -70,12 +71,10 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 	}
 
 	m := w.Moves[at]
-	var restored []string
-	for _, id := range restoredGroups {
-		if g := m.Group(id); g != nil && !g.HasRun() {
-			restored = append(restored, id)
-		}
-	}
+	restored := lists.Filter(restoredGroups, func(id string) bool {
+		g := m.Group(id)
+		return g != nil && !g.HasRun()
+	})
 
 	restored = sorted.Set(restored)
 	if len(restored) > 0 {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -19,10 +20,8 @@ const maxOutputAge = 30 * 60_000
 
 // dropStaleOutputs drops command output older than maxOutputAge, and sets the snapshot time to the latest timestamp in the files.
 func dropStaleOutputs(s *snapshot.Snapshot, all []*toolOutput, texts []LabeledFile) []*toolOutput {
-	var printed, logged int64
-	for _, o := range all {
-		printed = max(printed, o.PrintedAt)
-	}
+	printed := lists.Max(all, func(o *toolOutput) int64 { return o.PrintedAt })
+	var logged int64
 	for _, t := range texts {
 		if t.Log != nil {
 			logged = max(logged, t.Log.LastTime)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -29,13 +30,10 @@ func LivesOnSourceUnsynced(f *flow.Flow, group string) bool {
 
 // hasCommittedLastOnTarget is false unless the times of the commits on both clusters are known.
 func hasCommittedLastOnTarget(f *flow.Flow, group string) bool {
-	var onSource, onTarget int64
-	for _, o := range flow.LookupGroup(f.Src, group).OrZero().Offsets.OrZero() {
-		onSource = max(onSource, o.Time)
+	lastCommitOn := func(c *flow.Cluster) int64 {
+		return lists.Max(flow.LookupGroup(c, group).OrZero().Offsets.OrZero(), func(o snapshot.CommittedOffset) int64 { return o.Time })
 	}
-	for _, o := range flow.LookupGroup(f.Dst, group).OrZero().Offsets.OrZero() {
-		onTarget = max(onTarget, o.Time)
-	}
+	onSource, onTarget := lastCommitOn(f.Src), lastCommitOn(f.Dst)
 	return onSource > 0 && onTarget > onSource
 }
 

@@ -86,11 +86,8 @@ func (l LeftBehind) knownHoles() (holes []Hole) {
 }
 
 // within leaves out the ranges that lie in no hole, as when the partition was replicated again.
-func (l LeftBehind) within(holes []Hole) (ranges LeftBehind) {
-	for _, r := range l {
-		if slices.ContainsFunc(holes, func(h Hole) bool { return r.offsetsIn(h) > 0 }) {
-			ranges = append(ranges, r)
-		}
-	}
-	return ranges
+func (l LeftBehind) within(holes []Hole) LeftBehind {
+	return lists.Filter(l, func(r LeftRange) bool {
+		return slices.ContainsFunc(holes, func(h Hole) bool { return r.offsetsIn(h) > 0 })
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -99,10 +100,7 @@ func (p unsettledGap) describeWhyUnread() string {
 
 func (p unsettledGap) Fixes(m check.MergedFinding) []repair.Fix {
 	f, gaps := m.Flow, check.ProblemsOfType[unsettledGap](m)
-	var newestMs int64
-	for _, gap := range gaps {
-		newestMs = max(newestMs, gap.occurredMs())
-	}
+	newestMs := lists.Max(gaps, unsettledGap.occurredMs)
 	accept := "add this entry to the ignore list of .mm2doctor.yaml: " + ignoreEntryBefore(string(slugs.GapUnsettled), f, newestMs) + "."
 	at := slices.IndexFunc(gaps, func(gap unsettledGap) bool { return !gap.isDeleted() })
 	if at < 0 {
