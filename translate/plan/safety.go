@@ -19,7 +19,7 @@ const (
 	SafetyRefused    Safety = "refused"
 )
 
-// SafetyOf returns the word for an accepted offset. isPrecise says whether the search has found the one place for it.
+// SafetyOf returns the word for an accepted offset. isPrecise says whether it is the one right place, with no duplicates counted.
 func SafetyOf(level proof.Level, isPrecise bool) Safety {
 	switch {
 	case level == proof.Proved && isPrecise:
@@ -36,7 +36,8 @@ func (r *Row) Safety() Safety {
 	if !r.HasAcceptedOffset() {
 		return SafetyRefused
 	}
-	return SafetyOf(r.Level, r.Verdict.FoundFirstUnconsumed() || r.Verdict == exactness.ExactOnComparedFields)
+	isAtFirstUnconsumed := r.Verdict.FoundFirstUnconsumed() || r.Verdict == exactness.ExactOnComparedFields
+	return SafetyOf(r.Level, isAtFirstUnconsumed && r.MaxDuplicates == 0)
 }
 
 // SafetyCounts counts accepted offsets by their Safety.
