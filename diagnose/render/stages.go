@@ -57,10 +57,7 @@ func (p *printer) printStageDetails() {
 		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.stageName(&l), name))
 		word := term.PadRight(statusLabel(shown), status)
 		head := p.Screen.RenderSymbol(mark) + fixed + p.Screen.ApplyStyle(style, word) + "  "
-		text := p.prose(l.Text)
-		if text == "" {
-			text = formatObserved(p.Screen, l.Facts)
-		}
+		text := cmp.Or(p.prose(l.Text), formatObserved(p.Screen, l.Facts))
 		if codes := p.clean(strings.Join(l.Codes, ", ")); codes != "" && !strings.HasSuffix(text, codes) {
 			text = strings.TrimSpace(text + "  " + nbsp("["+codes+"]"))
 		}

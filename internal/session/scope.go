@@ -36,10 +36,7 @@ func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot,
 		s.MM2Version, s.MM2VersionFrom = inputs.MM2Version, ""
 	}
 	if len(inputs.Flows) > 0 {
-		var all []string
-		for i := range s.Flows {
-			all = append(all, s.Flows[i].Name())
-		}
+		all := lists.Map(s.Flows, snapshot.Flow.Name)
 		for _, name := range inputs.Flows {
 			if !slices.Contains(all, name) {
 				return nil, input.NewUnknownFlowError(name, inputs.MainFileName, all)

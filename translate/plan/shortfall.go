@@ -77,11 +77,8 @@ func (all Shortfalls) Topics() []string {
 }
 
 // Shortfalls returns those of all groups.
-func (p *Plan) Shortfalls() (all Shortfalls) {
-	for i := range p.Groups {
-		all = append(all, p.Groups[i].Shortfalls...)
-	}
-	return all
+func (p *Plan) Shortfalls() Shortfalls {
+	return lists.FlatMap(p.Groups, func(g Group) []Shortfall { return g.Shortfalls })
 }
 
 // MoveDirection leads from the cluster whose offsets are translated to the one on which they are set.

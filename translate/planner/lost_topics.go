@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -72,10 +74,7 @@ func (p *drafter) partitionsOfReplica(topic string) (ids []int32) {
 
 // groupsWithoutCheckpoints returns the groups that MirrorMaker 2 had discovered, and of which no offset is known.
 func (p *drafter) groupsWithoutCheckpoints() []string {
-	hasOffsets := map[string]bool{}
-	for _, c := range p.flow.CheckpointSummary.OrZero().Newest {
-		hasOffsets[c.Group] = true
-	}
+	hasOffsets := lists.SetOf(p.flow.CheckpointSummary.OrZero().Newest, func(c snapshot.Checkpoint) string { return c.Group })
 	for _, g := range p.draft.groups {
 		hasOffsets[g.group.Group] = true
 	}

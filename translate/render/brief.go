@@ -57,10 +57,7 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 		summary += " Active: " + d.active + "."
 	}
 	m.addLine("Summary", "%s", summary)
-	ids := make([]string, 0, len(p.Groups))
-	for i := range p.Groups {
-		ids = append(ids, p.Groups[i].TargetGroup)
-	}
+	ids := lists.Map(p.Groups, func(g plan.Group) string { return g.TargetGroup })
 	if len(ids) > 0 {
 		m.addLine("Groups", "%s of %s groups (%s)", finding.FormatCount(len(ids)), finding.FormatCount(max(p.Scope.TotalGroups, len(ids))), formatIDs(ids))
 	}

@@ -158,11 +158,8 @@ func groupsOf(c *snapshot.Cluster) ([]string, bool) {
 
 func topicsOf(c *snapshot.Cluster) ([]string, bool) {
 	ts, st := c.Topics.Get()
-	var out []string
-	for i := range ts {
-		out = append(out, ts[i].Name)
-	}
-	return out, st == snapshot.Known && c.TopicsComplete.ValueOr(false)
+	names := lists.Map(ts, func(t snapshot.Topic) string { return t.Name })
+	return names, st == snapshot.Known && c.TopicsComplete.ValueOr(false)
 }
 
 // sourceTopicOf reports whether name is a replicated topic that exists only on the target, and returns its source topic.

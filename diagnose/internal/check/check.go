@@ -3,6 +3,7 @@ package check
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -41,11 +42,7 @@ type MergedFinding struct {
 func (m MergedFinding) FirstGroupPartition() flow.GroupPartition { return m.Subjects[0].Row }
 
 func (m MergedFinding) GroupPartitions() []flow.GroupPartition {
-	out := make([]flow.GroupPartition, len(m.Subjects))
-	for i, s := range m.Subjects {
-		out[i] = s.Row
-	}
-	return out
+	return lists.Map(m.Subjects, func(s flow.CheckSubject) flow.GroupPartition { return s.Row })
 }
 
 // KindHarmless is the Kind of a finding that needs no action.

@@ -59,11 +59,7 @@ func groupIDs(f *flow.Flow) []string {
 
 func sourceTopicNames(f *flow.Flow) []string {
 	ts, _ := f.Src.Topics.Get()
-	var names []string
-	for i := range ts {
-		names = append(names, ts[i].Name)
-	}
-	return names
+	return lists.Map(ts, func(t snapshot.Topic) string { return t.Name })
 }
 
 func (d *detector) checkGroupExists(f *flow.Flow, m flow.NamePattern) {

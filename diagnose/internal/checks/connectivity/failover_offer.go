@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // lostSourceFixes offers the failover from a cluster or, if that has taken place, the next step.
@@ -140,10 +141,7 @@ func choiceOfStandbys(flows []*flow.Flow, failovers []repair.Failover) (fixes []
 }
 
 func describeStandby(f *flow.Flow) string {
-	groups := map[string]bool{}
-	for _, c := range f.CheckpointSummary.OrZero().Newest {
-		groups[c.Group] = true
-	}
+	groups := lists.SetOf(f.CheckpointSummary.OrZero().Newest, func(c snapshot.Checkpoint) string { return c.Group })
 	text := "it has checkpoints of " + finding.CountWithNoun(len(groups), "group")
 	if f.CheckpointSummary.Unknown() {
 		text = "its checkpoints could not be read"
