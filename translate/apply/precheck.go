@@ -526,19 +526,8 @@ func (e *engine) raiseToLogStart(p *partitionJob, to int64) {
 // dropWrongEpochs removes planned leader epochs that end below the offset or are unknown to the leader. With such an
 // epoch, a consumer would rewind to the epoch's end or read nothing (KIP-320).
 func (e *engine) dropWrongEpochs(ctx context.Context, js []*groupJob) {
-	var qs []EpochQuery
-	var rows []*partitionJob
-	for _, j := range js {
-		for _, p := range j.partitionsToWrite() {
-			if p.want != nil && p.want.LeaderEpoch >= 0 && e.managesLeaderEpochs(j) {
-				qs, rows = append(qs, EpochQuery{p.tp, p.want.LeaderEpoch}), append(rows, p)
-			}
-		}
-	}
-	if len(qs) == 0 {
-		return
-	}
-	for i, a := range e.target.Epochs(ctx, qs) {
+	rows, ends := e.readEpochEnds(ctx, js, func(p *partitionJob) bool { return p.want != nil })
+	for i, a := range ends {
 		p := rows[i]
 		if a.Err == nil && a.End >= p.want.Offset {
 			continue
@@ -554,4 +543,15 @@ func (e *engine) dropWrongEpochs(ctx context.Context, js []*groupJob) {
 		p.want, p.plan.CommitEpoch = &c, kafka.NoLeaderEpoch
 		p.remark = why + ": committed without a leader epoch, which is always safe"
 	}
+}
+
+// readEpochEnds returns those of the wanted partitions whose commit has a leader epoch, and where each of these epochs ends.
+func (e *engine) readEpochEnds(ctx context.Context, js []*groupJob, isWanted func(*partitionJob) bool) ([]*partitionJob, []EpochEnd) {
+	rows := lists.FlatMap(lists.Filter(js, e.managesLeaderEpochs), (*groupJob).partitionsToWrite)
+	rows = lists.Filter(rows, func(p *partitionJob) bool { return isWanted(p) && p.want.LeaderEpoch >= 0 })
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	queries := lists.Map(rows, func(p *partitionJob) EpochQuery { return EpochQuery{p.tp, p.want.LeaderEpoch} })
+	return rows, e.target.Epochs(ctx, queries)
 }

@@ -480,19 +480,8 @@ func (e *engine) deleteCreatedGroups(ctx context.Context, js []*groupJob, back m
 // recheckEpochs validates the committed leader epochs again after the write, since a leader election may have truncated
 // the log meanwhile.
 func (e *engine) recheckEpochs(ctx context.Context, js []*groupJob) {
-	var qs []EpochQuery
-	var rows []*partitionJob
-	for _, j := range js {
-		for _, p := range j.partitionsToWrite() {
-			if p.state == StateWritten && p.want.LeaderEpoch >= 0 && e.managesLeaderEpochs(j) {
-				qs, rows = append(qs, EpochQuery{p.tp, p.want.LeaderEpoch}), append(rows, p)
-			}
-		}
-	}
-	if len(qs) == 0 {
-		return
-	}
-	for i, a := range e.target.Epochs(ctx, qs) {
+	rows, ends := e.readEpochEnds(ctx, js, func(p *partitionJob) bool { return p.state == StateWritten })
+	for i, a := range ends {
 		if p := rows[i]; a.Err != nil {
 			p.remark = fmt.Sprintf("the end offset of leader epoch %d could not be read after the write: %v",
 				p.want.LeaderEpoch, a.Err)
