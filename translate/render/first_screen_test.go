@@ -27,12 +27,12 @@ func TestFirstScreensHaveOnlyTheCommonLabels(t *testing.T) {
 }
 
 func TestTotalOfDuplicatesIsShownOnlyIfTheTableLacksSome(t *testing.T) {
-	for _, duplicates := range []int64{0, 7} {
+	for duplicates, words := range map[int64]string{0: "(3 offsets exact)", 7: "(2 offsets exact, 1 safe)"} {
 		p := base(t)
 		kept := &p.Groups[0].Rows[0] // its group has no row in the table
 		kept.Duplicates, kept.MaxDuplicates = duplicates, duplicates
 		text := strings.Join(textOf(t, p, false), "\n")
-		if strings.Contains(text, "Duplicates: ") != (duplicates > 0) || !strings.Contains(text, " offsets exact)") {
+		if strings.Contains(text, "Duplicates: ") != (duplicates > 0) || !strings.Contains(text, words) {
 			t.Errorf("with %d duplicates:\n%s", duplicates, text)
 		}
 	}
