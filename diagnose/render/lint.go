@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -87,10 +88,7 @@ func (b lintBlock) causes() string {
 		}
 		alike[statement] = append(alike[statement], f)
 	}
-	var texts []string
-	for _, statement := range statements {
-		texts = append(texts, alike[statement].sharedCause())
-	}
+	texts := lists.Map(statements, func(statement string) string { return alike[statement].sharedCause() })
 	return strings.Join(texts, " ")
 }
 
@@ -132,9 +130,7 @@ func (b lintBlock) idleKeys() (names []string) {
 		if _, inConfig, ok := strings.Cut(name, ".config."); ok && strings.HasPrefix(name, "spec.") {
 			name = inConfig
 		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = lists.AppendNew(names, name)
 	}
 	return names
 }
@@ -347,13 +343,8 @@ func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool, hint string
 	return p.Screen.ApplyStyle(style, word) + ": ", len(word) + 2, text + end
 }
 
-func (fwf *FindingsWithFiles) countFixable() (n int) {
-	for _, f := range fwf.Findings {
-		if len(f.Fixes) > 0 && len(f.Fixes[0].Edits) > 0 {
-			n++
-		}
-	}
-	return n
+func (fwf *FindingsWithFiles) countFixable() int {
+	return lists.Count(fwf.Findings, func(f finding.Finding) bool { return len(f.Fixes) > 0 && len(f.Fixes[0].Edits) > 0 })
 }
 
 // excerpt prints a source line and may underline the relevant part. A line wider than the terminal is truncated on both sides.

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -49,10 +50,7 @@ const (
 )
 
 func deleteSourceOffsetsText(partitions []sourcePartition) string {
-	var topics []string
-	for _, p := range partitions {
-		topics = append(topics, p.Topic)
-	}
+	topics := lists.Map(partitions, func(p sourcePartition) string { return p.Topic })
 	return "delete the stored source offsets of " + flow.JoinTruncated(slices.Compact(topics), 3)
 }
 
@@ -97,10 +95,7 @@ func (m *flowModel) checkStopped(connectors []string, what string) *objection {
 }
 
 func deleteSourceOffsetsByTombstone(f *flow.Flow, partitions []sourcePartition) finding.FixStep {
-	lines := make([]string, len(partitions))
-	for i, partition := range partitions {
-		lines[i] = offsetRecord(f, partition, "NULL")
-	}
+	lines := lists.Map(partitions, func(partition sourcePartition) string { return offsetRecord(f, partition, "NULL") })
 	writeTo := func(quotedTopic string) shell.Statement {
 		return feed(shell.File{Name: "tombstones.txt", Lines: lines}, produceKeyedRecordsCommand(f.Dst, quotedTopic)+" --property null.marker=NULL")
 	}
@@ -127,10 +122,7 @@ func offsetRecord(f *flow.Flow, partition sourcePartition, value string) string 
 }
 
 func offsetRecords(f *flow.Flow, offsets []sourceOffset) shell.File {
-	lines := make([]string, len(offsets))
-	for i, o := range offsets {
-		lines[i] = offsetRecord(f, o.Partition, finding.JSONText(o.Offset))
-	}
+	lines := lists.Map(offsets, func(o sourceOffset) string { return offsetRecord(f, o.Partition, finding.JSONText(o.Offset)) })
 	return shell.File{Name: "offsets.txt", Lines: lines}
 }
 

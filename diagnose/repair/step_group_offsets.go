@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
@@ -102,11 +103,7 @@ const resetTableHeader = "NEW-OFFSET"
 
 // ResetToEarliestSteps returns a step for each row that sets the group to the start of the target partition.
 func ResetToEarliestSteps(rows []flow.GroupPartition, text string) []Step {
-	steps := make([]Step, len(rows))
-	for i, row := range rows {
-		steps[i] = ResetOffsetStep{Text: text, Row: row, To: Earliest}
-	}
-	return steps
+	return lists.Map(rows, func(row flow.GroupPartition) Step { return ResetOffsetStep{Text: text, Row: row, To: Earliest} })
 }
 
 // RecommitOffsetStep returns a step that commits a group's present target offset again. That renews the commit's
@@ -152,10 +149,7 @@ func (deleteOffsetsStep) apply(*flowModel) {} // the model holds no offsets
 
 // deleteOffsetsCommand also succeeds if the group is gone, as it is after the deletion of its last offsets.
 func deleteOffsetsCommand(rows []flow.GroupPartition) shell.Statement {
-	partitions := make([]string, len(rows))
-	for i, row := range rows {
-		partitions[i] = fmt.Sprint(row.Part)
-	}
+	partitions := lists.Map(rows, func(row flow.GroupPartition) string { return fmt.Sprint(row.Part) })
 	first := rows[0]
 	options := "--delete-offsets --group " + finding.ShellQuote(first.Group) +
 		" --topic " + finding.ShellQuote(first.TargetTopicName+":"+strings.Join(partitions, ","))
@@ -199,13 +193,10 @@ func withRestoreOfTargetOffsets(instruction finding.FixStep, rows ...flow.GroupP
 
 // DeleteTargetOffsetsSteps returns one step per group and topic that deletes the target offsets of the given partitions
 // only.
-func DeleteTargetOffsetsSteps(rows []flow.GroupPartition) (steps []Step) {
+func DeleteTargetOffsetsSteps(rows []flow.GroupPartition) []Step {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool { return row.TargetOffset().Absent() })
 	groupAndTopic := func(row flow.GroupPartition) [2]string { return [2]string{row.Group, row.TargetTopicName} }
-	for _, ofTopic := range groupBy(rows, groupAndTopic) {
-		steps = append(steps, deleteOffsetsStep(ofTopic))
-	}
-	return steps
+	return lists.Map(groupBy(rows, groupAndTopic), func(ofTopic []flow.GroupPartition) Step { return deleteOffsetsStep(ofTopic) })
 }
 
 // DeleteTargetOffsetsFix returns a fix that deletes target offsets so that MirrorMaker 2 commits them again. It would

@@ -4,7 +4,6 @@ package acl
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -12,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // ACL resource types, as named in the Kafka protocol.
@@ -48,9 +48,7 @@ func MergeGrants(grants []Grant) []Grant {
 			index[g.Resource] = i
 		}
 		for _, operation := range g.Operations {
-			if !slices.Contains(out[i].Operations, operation) {
-				out[i].Operations = append(out[i].Operations, operation)
-			}
+			out[i].Operations = lists.AppendNew(out[i].Operations, operation)
 		}
 	}
 	return out
@@ -136,10 +134,7 @@ func (g Grant) strimziRule(quote func(string) string) (resource []string, operat
 	if g.Kind != kindCluster {
 		resource = append(resource, "name: "+quote(g.Name), "patternType: "+pattern)
 	}
-	var names []string
-	for _, operation := range g.Operations {
-		names = append(names, camelCase(operation))
-	}
+	names := lists.Map(g.Operations, camelCase)
 	return resource, "operations: [" + strings.Join(names, ", ") + "]"
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -35,10 +36,7 @@ func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot,
 		s.MM2Version, s.MM2VersionFrom = inputs.MM2Version, ""
 	}
 	if len(inputs.Flows) > 0 {
-		var all []string
-		for i := range s.Flows {
-			all = append(all, s.Flows[i].Name())
-		}
+		all := lists.Map(s.Flows, snapshot.Flow.Name)
 		for _, name := range inputs.Flows {
 			if !slices.Contains(all, name) {
 				return nil, input.NewUnknownFlowError(name, inputs.MainFileName, all)
@@ -51,13 +49,7 @@ func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot,
 
 // NamesWithoutWildcards returns the patterns that are plain names rather than globs or regular expressions.
 func NamesWithoutWildcards(patterns []string) []string {
-	var out []string
-	for _, p := range patterns {
-		if flow.IsLiteralPattern(p) {
-			out = append(out, p)
-		}
-	}
-	return out
+	return lists.Filter(patterns, flow.IsLiteralPattern)
 }
 
 // CompileNameFilter compiles names, globs and /java regex/ into one filter, or nil if there are no patterns. flag is used in errors.

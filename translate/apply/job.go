@@ -1,12 +1,14 @@
 package apply
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -82,13 +84,8 @@ func (j *groupJob) partitionsToWrite() []*partitionJob {
 
 func (j *groupJob) needsDelete() bool { return j.shouldDelete && j.existed && j.refusal == nil }
 
-func jobsToSend(js []*groupJob) (out []*groupJob) {
-	for _, j := range js {
-		if j.needsDelete() || len(j.partitionsToWrite()) > 0 {
-			out = append(out, j)
-		}
-	}
-	return out
+func jobsToSend(js []*groupJob) []*groupJob {
+	return lists.Filter(js, func(j *groupJob) bool { return j.needsDelete() || len(j.partitionsToWrite()) > 0 })
 }
 
 func (j *groupJob) plannedWrites() []JournalPartition {
@@ -134,10 +131,7 @@ func newJobs(p *plan.Plan, l *JournalContents) []*groupJob {
 	var out []*groupJob
 	for i := range p.Groups {
 		g := &p.Groups[i]
-		j := &groupJob{plan: g, group: g.TargetGroup, groupType: kafka.GroupType(g.Type)}
-		if j.group == "" {
-			j.group = g.Group
-		}
+		j := &groupJob{plan: g, group: cmp.Or(g.TargetGroup, g.Group), groupType: kafka.GroupType(g.Type)}
 		var tr *groupHistory
 		if l != nil {
 			tr = l.history[j.group]

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -115,17 +116,8 @@ func (g *group) changedSinceSaved(source []wire.CommittedOffset) []wire.Committe
 	if len(g.translations) == 0 {
 		return source
 	}
-	return offsetsWhere(source, func(o wire.CommittedOffset) bool {
+	return lists.Filter(source, func(o wire.CommittedOffset) bool {
 		saved := g.translationFor(o.Topic, o.Partition)
 		return saved != nil && saved.commit() != o.Offset
 	})
-}
-
-func offsetsWhere(offsets []wire.CommittedOffset, matches func(wire.CommittedOffset) bool) (out []wire.CommittedOffset) {
-	for _, o := range offsets {
-		if matches(o) {
-			out = append(out, o)
-		}
-	}
-	return out
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -55,47 +56,29 @@ func (all Shortfalls) Ignoring(list IgnoreList, direction mm2.FlowID) Shortfalls
 
 // Open returns those that are not ignored. While there is one, its group cannot start on the target without harm.
 func (all Shortfalls) Open() Shortfalls {
-	return all.where(func(s Shortfall) bool { return !s.IsIgnored })
+	return lists.Filter(all, func(s Shortfall) bool { return !s.IsIgnored })
 }
 
 // WholeTopics returns those of topics that a group lacks, and LostRecords the others.
-func (all Shortfalls) WholeTopics() Shortfalls { return all.where(Shortfall.IsWholeTopic) }
+func (all Shortfalls) WholeTopics() Shortfalls { return lists.Filter(all, Shortfall.IsWholeTopic) }
 
 func (all Shortfalls) LostRecords() Shortfalls {
-	return all.where(func(s Shortfall) bool { return !s.IsWholeTopic() })
-}
-
-func (all Shortfalls) where(matches func(Shortfall) bool) (found Shortfalls) {
-	for _, s := range all {
-		if matches(s) {
-			found = append(found, s)
-		}
-	}
-	return found
+	return lists.Filter(all, func(s Shortfall) bool { return !s.IsWholeTopic() })
 }
 
 // Groups returns the sorted groups, each once.
-func (all Shortfalls) Groups() (groups []string) {
-	for _, s := range all {
-		groups = append(groups, s.Group)
-	}
-	return sorted.Set(groups)
+func (all Shortfalls) Groups() []string {
+	return sorted.Set(lists.Map(all, func(s Shortfall) string { return s.Group }))
 }
 
 // Topics returns the sorted topics, each once.
-func (all Shortfalls) Topics() (topics []string) {
-	for _, s := range all {
-		topics = append(topics, s.Topic)
-	}
-	return sorted.Set(topics)
+func (all Shortfalls) Topics() []string {
+	return sorted.Set(lists.Map(all, func(s Shortfall) string { return s.Topic }))
 }
 
 // Shortfalls returns those of all groups.
-func (p *Plan) Shortfalls() (all Shortfalls) {
-	for i := range p.Groups {
-		all = append(all, p.Groups[i].Shortfalls...)
-	}
-	return all
+func (p *Plan) Shortfalls() Shortfalls {
+	return lists.FlatMap(p.Groups, func(g Group) []Shortfall { return g.Shortfalls })
 }
 
 // MoveDirection leads from the cluster whose offsets are translated to the one on which they are set.

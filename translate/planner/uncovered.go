@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -66,7 +68,7 @@ func (p *drafter) reportMatchesOutsidePlan() {
 // not replicated, or is consumed only by groups that the group filter excludes, or by no selected group. The last case
 // is reported only if the pattern matches no planned topic.
 func (p *drafter) reportUncoveredTopics(pattern string, planned map[string]bool) {
-	isNamed := nameFilterOf(pattern)
+	isNamed := flow.NameFilterOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
 
 	var unreplicated, unconsumed []string
@@ -110,10 +112,7 @@ func (p *drafter) routeOfFirst(topics []string) topicRoute {
 // filteredGroupsConsuming returns the groups that MirrorMaker 2's filter excludes, and that may have offsets in
 // the topics.
 func (p *drafter) filteredGroupsConsuming(topics []string) (ids []string) {
-	isAsked := map[string]bool{}
-	for _, topic := range topics {
-		isAsked[topic] = true
-	}
+	isAsked := lists.Set(topics)
 	isInAskedTopic := func(o snapshot.CommittedOffset) bool { return isAsked[o.Topic] }
 	for _, id := range p.excluded(filteredGroup, groupFilteredByDefault) {
 		if g := p.from.Group(id); g != nil && (g.Offsets.Unknown() || slices.ContainsFunc(g.Offsets.OrZero(), isInAskedTopic)) {
@@ -126,7 +125,7 @@ func (p *drafter) filteredGroupsConsuming(topics []string) (ids []string) {
 // reportUncoveredGroups reports the unreplicated topics in which the groups that match a --group pattern have offsets.
 // If there are none, and the pattern matches no planned group, it reports why the matching groups were excluded.
 func (p *drafter) reportUncoveredGroups(pattern string, planned map[string]bool) {
-	isNamed := nameFilterOf(pattern)
+	isNamed := flow.NameFilterOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
 
 	var topics []string

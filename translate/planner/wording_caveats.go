@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -24,20 +25,13 @@ func caveat(kind plan.CaveatKind, subjects []plan.CaveatSubject, format string, 
 	return plan.Caveat{Kind: kind, Subjects: subjects, Message: text.text, Options: text.options}
 }
 
-func groupSubjects(ids []string) (out []plan.CaveatSubject) {
-	for _, id := range slices.Sorted(slices.Values(ids)) {
-		out = append(out, plan.CaveatSubject{Group: id})
-	}
-	return out
+func groupSubjects(ids []string) []plan.CaveatSubject {
+	return lists.Map(slices.Sorted(slices.Values(ids)), func(id string) plan.CaveatSubject { return plan.CaveatSubject{Group: id} })
 }
 
 // listSubjects returns an abbreviated list of the subjects. name formats each one, and is one of the functions below.
 func listSubjects(subjects []plan.CaveatSubject, name func(plan.CaveatSubject) string) string {
-	names := make([]string, len(subjects))
-	for i, s := range subjects {
-		names[i] = name(s)
-	}
-	return abbreviatedList(names)
+	return abbreviatedList(lists.Map(subjects, name))
 }
 
 func byGroup(s plan.CaveatSubject) string         { return s.Group }
@@ -47,11 +41,7 @@ func byPartition(s plan.CaveatSubject) string     { return fmt.Sprintf("%s-%d", 
 
 // countRecords formats the sum of the subjects' Records, which must all be set, such as "12 records".
 func countRecords(subjects []plan.CaveatSubject) string {
-	var total int64
-	for _, s := range subjects {
-		total += *s.Records
-	}
-	return count(total, "record")
+	return count(lists.Sum(subjects, func(s plan.CaveatSubject) int64 { return *s.Records }), "record")
 }
 
 // excludedGroupsCaveat lists the groups that were excluded by the group filter or as streams groups, and the flags that

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -56,10 +57,7 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 		summary += " Active: " + d.active + "."
 	}
 	m.addLine("Summary", "%s", summary)
-	ids := make([]string, 0, len(p.Groups))
-	for i := range p.Groups {
-		ids = append(ids, p.Groups[i].TargetGroup)
-	}
+	ids := lists.Map(p.Groups, func(g plan.Group) string { return g.TargetGroup })
 	if len(ids) > 0 {
 		m.addLine("Groups", "%s of %s groups (%s)", finding.FormatCount(len(ids)), finding.FormatCount(max(p.Scope.TotalGroups, len(ids))), formatIDs(ids))
 	}
@@ -146,10 +144,7 @@ func (m *report) markdown(w io.Writer, command string) error {
 				fmt.Fprintf(&b, "\n%s more groups, not shown here.\n", finding.FormatCount(len(m.rows)-i))
 				break
 			}
-			cells := make([]string, len(r))
-			for j, c := range r {
-				cells[j] = escapeMarkdown(c)
-			}
+			cells := lists.Map(r, escapeMarkdown)
 			fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
 			if i == 0 {
 				b.WriteString("|" + strings.Repeat("---|", len(r)) + "\n")

@@ -3,6 +3,8 @@ package search
 import (
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // TopicPairingMethod says how the target topic of a source topic was found: by --topic-map, by the same name, by that
@@ -36,11 +38,11 @@ const prefixEnds = "._-"
 // NewTopicNameIndex indexes the topic names of the source and the target cluster. mapped is --topic-map, from source
 // name to target name.
 func NewTopicNameIndex(sources, targets []string, mapped map[string]string) *TopicNameIndex {
-	n := &TopicNameIndex{mapped: mapped, targets: setOf(targets), prefixed: map[string][]string{}}
+	n := &TopicNameIndex{mapped: mapped, targets: lists.Set(targets), prefixed: map[string][]string{}}
 	for _, taken := range mapped {
 		delete(n.targets, taken)
 	}
-	isSource := setOf(sources)
+	isSource := lists.Set(sources)
 	for _, target := range slices.Sorted(slices.Values(targets)) {
 		if isSource[target] || !n.targets[target] {
 			continue
@@ -70,13 +72,4 @@ func (n *TopicNameIndex) TargetCandidates(topic string) []Candidate {
 		out = append(out, Candidate{name, PairedByPrefix})
 	}
 	return out
-}
-
-// setOf returns the names as a set.
-func setOf(names []string) map[string]bool {
-	set := make(map[string]bool, len(names))
-	for _, name := range names {
-		set[name] = true
-	}
-	return set
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // maxSeparateFindings limits repetition: if more groups or topics than this have the same problem, they share one finding.
@@ -28,10 +29,7 @@ func mergeByCause(order []mergeKey, byKey map[mergeKey][]*candidate) [][]*candid
 		case len(sameCause) <= maxSeparateFindings:
 			out = append(out, byKey[k])
 		case k == sameCause[0]:
-			var all []*candidate
-			for _, one := range sameCause {
-				all = append(all, byKey[one]...)
-			}
+			all := lists.FlatMap(sameCause, func(one mergeKey) []*candidate { return byKey[one] })
 			out = append(out, all)
 		}
 	}
@@ -59,10 +57,7 @@ func noteOtherSubjects(f *finding.Finding, merged []*candidate) {
 	if len(others) == 0 {
 		return
 	}
-	subjects := map[mergeKey]bool{}
-	for _, c := range others {
-		subjects[c.mergeKey()] = true
-	}
+	subjects := lists.SetOf(others, (*candidate).mergeKey)
 	noun, name := "group", f.Subject.Group
 	if others[0].check.SplitBy == finding.PerTopic {
 		noun, name = "topic", f.Subject.Topic

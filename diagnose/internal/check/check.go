@@ -3,6 +3,7 @@ package check
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -41,11 +42,7 @@ type MergedFinding struct {
 func (m MergedFinding) FirstGroupPartition() flow.GroupPartition { return m.Subjects[0].Row }
 
 func (m MergedFinding) GroupPartitions() []flow.GroupPartition {
-	out := make([]flow.GroupPartition, len(m.Subjects))
-	for i, s := range m.Subjects {
-		out[i] = s.Row
-	}
-	return out
+	return lists.Map(m.Subjects, func(s flow.CheckSubject) flow.GroupPartition { return s.Row })
 }
 
 // KindHarmless is the Kind of a finding that needs no action.
@@ -72,16 +69,6 @@ func SubjectsFromRows(rows []flow.GroupPartition) []finding.Subject {
 	out := make([]finding.Subject, 0, len(rows))
 	for _, row := range rows {
 		out = append(out, row.FindingSubject())
-	}
-	return out
-}
-
-// RowsWhere returns the group partitions that satisfy keep, in a new slice.
-func RowsWhere(rows []flow.GroupPartition, keep func(flow.GroupPartition) bool) (out []flow.GroupPartition) {
-	for _, row := range rows {
-		if keep(row) {
-			out = append(out, row)
-		}
 	}
 	return out
 }

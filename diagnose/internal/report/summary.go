@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -126,10 +127,8 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	if s.ExpectedGroups == 0 {
 		return
 	}
-	isChecked := map[string]bool{} // with two flows, each usually excludes the groups of the other
-	for _, g := range r.Groups {
-		isChecked[g.Group] = true
-	}
+	// With two flows, each usually excludes the groups of the other.
+	isChecked := lists.SetOf(r.Groups, func(g finding.GroupOutcome) string { return g.Group })
 	s.ExcludedTopics = sorted.Set(topics)
 	names := slices.DeleteFunc(slices.Clone(s.ExcludedTopics), func(topic string) bool {
 		return slices.Contains(r.Groups[0].ExcludedTopics, topic) && r.Groups[0].Outcome == finding.OutcomeExcluded // the example names it
@@ -324,10 +323,7 @@ func nameUnintendedSettings(r *finding.Report) {
 		return
 	}
 	note := "In the configuration: " + strings.TrimSuffix(unintended[0].Cause, ".") + " (" + unintended[0].CodeText + ")"
-	var others []string
-	for _, f := range unintended[1:] {
-		others = append(others, f.Subject.Key)
-	}
+	others := lists.Map(unintended[1:], func(f *finding.Finding) string { return f.Subject.Key })
 	if len(others) > 0 {
 		note += ". Also check " + flow.JoinTruncated(others, 3)
 	}

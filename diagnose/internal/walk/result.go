@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -90,22 +91,13 @@ type Results []Result
 
 // In returns the results in a state.
 func (rs Results) In(state State) Results {
-	return rs.where(func(r Result) bool { return r.State == state })
-}
-
-func (rs Results) where(holds func(Result) bool) (kept Results) {
-	for _, r := range rs {
-		if holds(r) {
-			kept = append(kept, r)
-		}
-	}
-	return kept
+	return lists.Filter(rs, func(r Result) bool { return r.State == state })
 }
 
 // Summary returns sentences, each after ". ", on what is ruled out and what is not. A kind of need is ruled out only if
 // it is met for every resource.
 func (rs Results) Summary() (text string) {
-	open := rs.where(func(r Result) bool { return r.State != Met }).kinds()
+	open := lists.Filter(rs, func(r Result) bool { return r.State != Met }).kinds()
 	met := slices.DeleteFunc(rs.In(Met).kinds(), func(kind string) bool { return slices.Contains(open, kind) })
 	if len(met) > 0 {
 		text += ". Ruled out: " + strings.Join(met, ", ")
@@ -118,9 +110,7 @@ func (rs Results) Summary() (text string) {
 
 func (rs Results) kinds() (names []string) {
 	for _, r := range rs {
-		if !slices.Contains(names, kindNames[r.Kind]) {
-			names = append(names, kindNames[r.Kind])
-		}
+		names = lists.AppendNew(names, kindNames[r.Kind])
 	}
 	return names
 }
@@ -145,10 +135,5 @@ func (rs Results) Suspects() string {
 
 // Unprobed returns a missing topic about which --probe would tell more.
 func (rs Results) Unprobed() (Result, bool) {
-	for _, r := range rs.In(Untested) {
-		if r.Kind == steps.PolicyConsent && len(r.Cluster.Probes) == 0 {
-			return r, true
-		}
-	}
-	return Result{}, false
+	return lists.Find(rs.In(Untested), func(r Result) bool { return r.Kind == steps.PolicyConsent && len(r.Cluster.Probes) == 0 })
 }

@@ -3,6 +3,8 @@ package access
 import (
 	"cmp"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 const everyone = "User:*"
@@ -63,13 +65,8 @@ type Gap struct {
 // Gaps are sorted by principal.
 type Gaps []Gap
 
-func (gaps Gaps) Where(holds func(Gap) bool) (kept Gaps) {
-	for _, g := range gaps {
-		if holds(g) {
-			kept = append(kept, g)
-		}
-	}
-	return kept
+func (gaps Gaps) Where(holds func(Gap) bool) Gaps {
+	return lists.Filter(gaps, holds)
 }
 
 func (gaps Gaps) Needed() Gaps { return gaps.Where(func(g Gap) bool { return g.IsNeeded }) }
@@ -84,11 +81,8 @@ func (gaps Gaps) ByPrincipal() (parts []Gaps) {
 	return parts
 }
 
-func (gaps Gaps) Principals() (names []string) {
-	for _, g := range gaps {
-		names = append(names, g.Principal)
-	}
-	return slices.Compact(names)
+func (gaps Gaps) Principals() []string {
+	return slices.Compact(lists.Map(gaps, func(g Gap) string { return g.Principal }))
 }
 
 // Comparison says what the applications may do on the source and not on the target.

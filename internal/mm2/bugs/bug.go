@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -95,21 +96,20 @@ type LogPattern struct {
 // Bug describes one known Kafka bug or behaviour change. It has Conditions and Symptoms only if the generic known-bug finding (MM2D-601)
 // can report it; mm2doctor identifies other bugs by version and log messages.
 type Bug struct {
-	ID                    string // KAFKA-n or KIP-n; MINOR-n or PR-n for a pull request; BEHAVIOUR-name if there is no issue
-	Title                 string
-	Component             Component
-	Status                Status
-	Impact                Impact
-	RunsOn                []AffectedProcess
-	Affects               []VersionSpan
-	UnreleasedFixBranches []string    // release branches that have the fix but no release containing it
-	Since                 mm2.Version // if Affects is empty: the first release with the fix or change
-	TriggeredByRestart    bool        // the damage occurs when a task or worker starts
-	Effect                string
-	Conditions            []Condition // all must hold
-	Symptoms              []Symptom   // any one suffices
-	Logs                  []LogPattern
-	Workaround            string
+	ID                 string // KAFKA-n or KIP-n; MINOR-n or PR-n for a pull request; BEHAVIOUR-name if there is no issue
+	Title              string
+	Component          Component
+	Status             Status
+	Impact             Impact
+	RunsOn             []AffectedProcess
+	Affects            []VersionSpan
+	Since              mm2.Version // if Affects is empty: the first release with the fix or change
+	TriggeredByRestart bool        // the damage occurs when a task or worker starts
+	Effect             string
+	Conditions         []Condition // all must hold
+	Symptoms           []Symptom   // any one suffices
+	Logs               []LogPattern
+	Workaround         string
 }
 
 var catalogue = sync.OnceValue(buildCatalogue)
@@ -130,12 +130,7 @@ func buildCatalogue() []Bug {
 func All() []Bug { return slices.Clone(catalogue()) }
 
 func Lookup(id string) (Bug, bool) {
-	for _, b := range catalogue() {
-		if strings.EqualFold(b.ID, id) {
-			return b, true
-		}
-	}
-	return Bug{}, false
+	return lists.Find(catalogue(), func(b Bug) bool { return strings.EqualFold(b.ID, id) })
 }
 
 // when returns a Condition that mm2doctor can test.

@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Error is a problem in a configuration file, with its position, its reason and a suggested fix.
@@ -80,12 +81,7 @@ func (r *resolver) clusterAliases() ([]string, error) {
 	if err := CheckClusterCount(r.props); err != nil {
 		return nil, err
 	}
-	var out []string
-	for _, a := range list {
-		if a != "" && !slices.Contains(out, a) {
-			out = append(out, a)
-		}
-	}
+	out := sorted.ByFirstOccurrence(lists.Filter(list, func(alias string) bool { return alias != "" }))
 	if len(out) > 0 {
 		return out, nil
 	}
@@ -140,12 +136,9 @@ func CheckQuotesAndComments(e EffectiveSetting) *Error {
 
 // similarEntry finds a key that differs from name only in case or by a missing final "s".
 func (r *resolver) similarEntry(name string) (confdoc.PropertyEntry, bool) {
-	for _, e := range r.entries {
-		if strings.EqualFold(e.Key, name) || e.Key == strings.TrimSuffix(name, "s") {
-			return e, true
-		}
-	}
-	return confdoc.PropertyEntry{}, false
+	return lists.Find(r.entries, func(e confdoc.PropertyEntry) bool {
+		return strings.EqualFold(e.Key, name) || e.Key == strings.TrimSuffix(name, "s")
+	})
 }
 
 // guessAliases returns the aliases that have a bootstrap.servers key, to suggest a "clusters" line.
@@ -209,11 +202,7 @@ func (r *resolver) findProblems(d *Deployment) []*Error {
 }
 
 func flowNames(flows []*Flow) string {
-	var names []string
-	for _, f := range flows {
-		names = append(names, f.Name())
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(lists.Map(flows, (*Flow).Name), ", ")
 }
 
 // likeliestFlow returns the name of the flow that the user most likely meant to enable: the one with the most keys.

@@ -3,6 +3,7 @@ package loss
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -52,9 +53,7 @@ func (l LeftBehind) From(offset int64) (sum Count) {
 
 // OffsetsIn returns how many offsets of a hole the ranges can explain.
 func (l LeftBehind) OffsetsIn(h Hole) (offsets int64) {
-	for _, r := range l {
-		offsets += r.offsetsIn(h)
-	}
+	offsets = lists.Sum(l, func(r LeftRange) int64 { return r.offsetsIn(h) })
 	return min(offsets, h.Size())
 }
 
@@ -87,11 +86,8 @@ func (l LeftBehind) knownHoles() (holes []Hole) {
 }
 
 // within leaves out the ranges that lie in no hole, as when the partition was replicated again.
-func (l LeftBehind) within(holes []Hole) (ranges LeftBehind) {
-	for _, r := range l {
-		if slices.ContainsFunc(holes, func(h Hole) bool { return r.offsetsIn(h) > 0 }) {
-			ranges = append(ranges, r)
-		}
-	}
-	return ranges
+func (l LeftBehind) within(holes []Hole) LeftBehind {
+	return lists.Filter(l, func(r LeftRange) bool {
+		return slices.ContainsFunc(holes, func(h Hole) bool { return r.offsetsIn(h) > 0 })
+	})
 }

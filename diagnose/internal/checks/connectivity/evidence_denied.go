@@ -2,7 +2,6 @@ package connectivity
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -11,7 +10,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var evidenceDenied = check.Check{
@@ -37,12 +38,8 @@ type deniedReads struct {
 }
 
 func (p deniedReads) Finding() *finding.Finding {
-	var reasons []string
-	for _, r := range p.requests {
-		reasons = append(reasons, r.API+": "+r.Why)
-	}
-	slices.Sort(reasons)
-	reasons = slices.Compact(reasons)
+	reasons := lists.Map(p.requests, func(r *snapshot.UnknownReason) string { return r.API + ": " + r.Why })
+	reasons = sorted.Set(reasons)
 
 	c := p.cluster
 	fd := &finding.Finding{
@@ -70,10 +67,7 @@ func (p deniedReads) Fixes(check.MergedFinding) []repair.Fix {
 		principal = "User:PRINCIPAL"
 		text += " In the command, replace PRINCIPAL with the name that mm2doctor authenticates as."
 	}
-	var permissions []access.Operation
-	for _, r := range p.requests {
-		permissions = append(permissions, permissionsFor(r)...)
-	}
+	permissions := lists.FlatMap(p.requests, permissionsFor)
 	if len(permissions) == 0 {
 		return repair.KafkaFix(text, 0)
 	}
@@ -120,9 +114,7 @@ func withWildcards(permissions []access.Operation) []access.Operation {
 		if p.Resource != "CLUSTER" && len(names[p.Resource]) > maxNamedResources {
 			p.Name = "*"
 		}
-		if !slices.Contains(out, p) {
-			out = append(out, p)
-		}
+		out = lists.AppendNew(out, p)
 	}
 	return out
 }

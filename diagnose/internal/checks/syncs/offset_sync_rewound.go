@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -97,13 +98,10 @@ func IsBehindRewind(row flow.GroupPartition) bool {
 	return !exists || IsGroupAffectedBySyncRewind(row, r) || r.unconsumedRepeats(row) > 0
 }
 
-func (r syncRewind) affectedRows() (out []flow.GroupPartition) {
-	for _, row := range r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part) {
-		if IsGroupAffectedBySyncRewind(row, r) && !r.costsFewDuplicates(row) {
-			out = append(out, row)
-		}
-	}
-	return out
+func (r syncRewind) affectedRows() []flow.GroupPartition {
+	return lists.Filter(r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part), func(row flow.GroupPartition) bool {
+		return IsGroupAffectedBySyncRewind(row, r) && !r.costsFewDuplicates(row)
+	})
 }
 
 // costsFewDuplicates holds after an ordinary crash for a group that has a safe offset, and has hardly consumed since.
@@ -128,22 +126,16 @@ func (r syncRewind) unconsumedRepeats(row flow.GroupPartition) int64 {
 // groupThatReadsBothPasses returns a group for which those records exceed the budget for duplicates.
 func (r syncRewind) groupThatReadsBothPasses() (flow.GroupPartition, bool) {
 	budget := r.row.Flow.Model.MaxDuplicates()
-	for _, row := range r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part) {
-		if !row.GroupFilterDecision().IsExcluded() && r.unconsumedRepeats(row) > budget && outcome.LeftoverOf(row) == outcome.NoLeftover {
-			return row, true
-		}
-	}
-	return flow.GroupPartition{}, false
+	return lists.Find(r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part), func(row flow.GroupPartition) bool {
+		return !row.GroupFilterDecision().IsExcluded() && r.unconsumedRepeats(row) > budget && outcome.LeftoverOf(row) == outcome.NoLeftover
+	})
 }
 
 func (r syncRewind) partition() string { return fmt.Sprintf("%s-%d", r.row.Topic, r.row.Part) }
 
 func (r syncRewind) Finding() *finding.Finding {
 	row, f := r.row, r.row.Flow
-	var groups []string
-	for _, affected := range r.affectedRows() {
-		groups = append(groups, affected.Group)
-	}
+	groups := lists.Map(r.affectedRows(), func(affected flow.GroupPartition) string { return affected.Group })
 	fd := &finding.Finding{}
 	fd.AddEvidence("sync before", flow.FormatOffsetSync(r.before))
 	fd.AddEvidence("sync after", flow.FormatOffsetSync(r.After))

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -70,12 +71,7 @@ func storeLoadUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 	reasons := []*snapshot.UnknownReason{
 		f.AssignedGroups.Reason(), f.Syncs.Reason(), f.Settings().UnknownReason,
 	}
-	for _, reason := range reasons {
-		if reason.IsRequestFailure() {
-			return reason
-		}
-	}
-	return nil
+	return lists.FindOrZero(reasons, (*snapshot.UnknownReason).IsRequestFailure)
 }
 
 // firstTaskStart returns when the longest-running checkpoint task entered RUNNING, in Unix milliseconds, or 0 if that
@@ -186,11 +182,8 @@ type silentTask struct {
 	due []flow.GroupPartition
 }
 
-func (p silentTask) groups() (out []string) {
-	for _, row := range p.due {
-		out = append(out, row.Group)
-	}
-	return slices.Compact(out)
+func (p silentTask) groups() []string {
+	return slices.Compact(lists.Map(p.due, func(row flow.GroupPartition) string { return row.Group }))
 }
 
 func (p silentTask) Finding() *finding.Finding {
