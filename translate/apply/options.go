@@ -17,12 +17,13 @@ type Options struct {
 	Tool finding.ToolInfo
 	// DryRun stops after the checks, without writing to the target or the journal.
 	DryRun bool
-	// IdleCheckDuration is the delay between the two reads that check that nobody commits for a group. 0 means
-	// DefaultQuietPeriod; negative means no delay.
+	// IdleCheckDuration is how long the groups are watched, to check that nobody commits for them. 0 means DefaultQuietPeriod;
+	// negative means not at all.
 	IdleCheckDuration time.Duration
-	// PlanReadAt, if not zero, is when this process read the offsets in the plan, by Now. That counts as the first of the two reads.
+	// PlanReadAt, if not zero, is when this process read the offsets in the plan, by Now. The time since then counts for up
+	// to half of IdleCheckDuration.
 	PlanReadAt time.Time
-	// AreQuiet, if not nil, may save the delay. It reports whether no consumer of these target groups is known to have committed
+	// AreQuiet, if not nil, may save the watch. It reports whether no consumer of these target groups is known to have committed
 	// during the last DefaultQuietPeriod, or could have started unseen.
 	AreQuiet   func(ctx context.Context, targetGroups []string) bool
 	MaxPlanAge time.Duration // 0 means plan.MaxAge

@@ -69,10 +69,10 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob, plannedAt time.Ti
 	if len(js) == 0 {
 		return nil
 	}
-	// Two reads, IdleCheckDuration apart, show whether a client still commits. Do the first now, so that other reads
+	// Reads during IdleCheckDuration show whether a client still commits. Do the first now, so that other reads
 	// overlap the wait.
 	first := e.target.Groups(ctx, targetGroupIDs(js))
-	quietAt := cmp.Or(plannedAt, e.opts.Now()).Add(e.opts.IdleCheckDuration)
+	firstRead := cmp.Or(plannedAt, e.opts.Now())
 	if err := e.probeSource(ctx, js); err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob, plannedAt time.Ti
 		e.checkGroup(j, first[j.group])
 	}
 	topics := e.target.Topics(ctx, plannedTargetTopics(js))
-	if err := e.watchUntil(ctx, js, quietAt); err != nil {
+	if err := e.watch(ctx, js, firstRead); err != nil {
 		return err
 	}
 	now := e.target.Groups(ctx, targetGroupIDs(js))

@@ -18,7 +18,7 @@ func TestAnApplyWaitsOnlyForWhatItDoesNotKnow(t *testing.T) {
 	}{
 		"a plan from a file":      {want: 10 * time.Second},
 		"planning took some time": {planReadAt: clock.Add(-3 * time.Second), want: 7 * time.Second},
-		"the prompt took long":    {planReadAt: clock.Add(-time.Minute)},
+		"the prompt took long":    {planReadAt: clock.Add(-time.Minute), want: 5 * time.Second},
 		"the commits are old":     {planReadAt: clock, areQuiet: true},
 	} {
 		w, p := newFixture()

@@ -14,11 +14,11 @@ import (
 // commits of a consumer that is behind its checkpoint, and may do so just before both.
 const watchInterval = time.Second
 
-// watchUntil checks the groups on the target until quietAt, unless they are known to be quiet already.
-func (e *engine) watchUntil(ctx context.Context, js []*groupJob, quietAt time.Time) error {
+// watch checks the groups on the target for the quiet period that began at firstRead, unless they are known to be quiet already.
+func (e *engine) watch(ctx context.Context, js []*groupJob, firstRead time.Time) error {
 	js = slices.DeleteFunc(slices.Clone(js), func(j *groupJob) bool { return j.refusal != nil })
 	hasWork := slices.ContainsFunc(js, func(j *groupJob) bool { return !e.isFinished(j) })
-	if !hasWork || !e.opts.Now().Before(quietAt) || e.opts.AreQuiet != nil && e.opts.AreQuiet(ctx, targetGroupIDs(js)) {
+	if !hasWork || e.opts.IdleCheckDuration < 0 || e.opts.AreQuiet != nil && e.opts.AreQuiet(ctx, targetGroupIDs(js)) {
 		return nil
 	}
 	e.opts.Progress(fmt.Sprintf("watching %s on %s for %s for other commits",
@@ -29,7 +29,10 @@ func (e *engine) watchUntil(ctx context.Context, js []*groupJob, quietAt time.Ti
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
 	reader.Go(func() { e.checkRepeatedly(watching, js) })
-	return e.opts.Sleep(ctx, max(0, quietAt.Sub(e.opts.Now())))
+
+	// Nothing is read during a prompt, however long. Half of the default period still spans a consumer's automatic commit.
+	left := e.opts.IdleCheckDuration - e.opts.Now().Sub(firstRead)
+	return e.opts.Sleep(ctx, max(left, e.opts.IdleCheckDuration/2))
 }
 
 // checkRepeatedly ends with ctx. It ignores a read that fails, since another one follows the quiet period.
