@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -58,7 +59,8 @@ func (j *groupJob) outcome(applied *plan.Plan) GroupOutcome {
 			Code:              r.code,
 			Reason:            r.why,
 			ChangedSinceWrite: r.moved,
-			Remark:            r.remark,
+			Remark:            cmp.Or(r.remark, r.mm2Remark),
+			IsRemarkRoutine:   r.remark == "" && r.mm2Remark != "",
 		}
 		if j.refusal != nil && r.hasPlannedOffset() && r.state == StateUntouched {
 			p.State = StateRefused

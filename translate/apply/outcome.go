@@ -171,4 +171,6 @@ type PartitionOutcome struct {
 	Reason            string                `json:"because,omitempty"`
 	ChangedSinceWrite bool                  `json:"movedSince,omitempty"` // someone else changed the offset after the interrupted apply wrote it
 	Remark            string                `json:"remark,omitempty"`     // a harmless deviation from the plan
+	// IsRemarkRoutine is set if Remark says only that MirrorMaker 2 has committed since the plan, as it does in every round.
+	IsRemarkRoutine bool `json:"-"`
 }

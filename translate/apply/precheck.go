@@ -345,7 +345,7 @@ func (e *engine) handleUnexpectedOffset(j *groupJob, p *partitionJob, now *plan.
 		return
 	}
 	if why := e.explainMM2CommitSincePlan(j, p, now); why != "" {
-		p.before, p.needsWrite, p.state, p.remark = now, true, StateUntouched, why
+		p.before, p.needsWrite, p.state, p.mm2Remark = now, true, StateUntouched, why
 		return
 	}
 	if e.mayBeOvertakenBySync(j, p, now) {

@@ -89,28 +89,3 @@ func TestACommitThatIsReplacedDuringTheQuietPeriodIsRefused(t *testing.T) {
 		}
 	})
 }
-
-// Group offset sync reads the target at the start of its round, and commits later without reading again. This is a
-// known limit: the apply does not write again, and does not notice a group that is lowered after its read-back.
-func TestASyncUnderWayLowersOffsetsThatWereJustWritten(t *testing.T) {
-	w, p := newFixture()
-	p.Groups = p.Groups[:2]
-	for i := range p.Groups {
-		p.Groups[i].Rows[0].MM2Offset = new(int64(30))
-	}
-	p.SetDigest()
-	o := testOptions()
-	o.BatchSize = 1
-	w.beforeRead = func(int) {
-		if isReadBackOfFull := w.groups["full"].offsets[tp("a.t", 0)].Offset == 55; isReadBackOfFull {
-			w.groups["absent"].offsets[tp("a.t", 0)], w.groups["full"].offsets[tp("a.t", 0)] = *at(30, -1, ""), *at(30, -1, "")
-		}
-	}
-	out, err := Run(t.Context(), p, w, nil, &memJournal{crashPoint: w.crashPoint}, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if out.Result != ResultPartial || out.Groups[0].State != StateWritten || out.Groups[1].Partitions[0].Code != codes.WillBeOverwritten {
-		t.Errorf("%+v", out)
-	}
-}

@@ -215,6 +215,14 @@ func (e *engine) write(ctx context.Context) {
 		e.refuseRemaining(todo)
 		return
 	}
+	e.writeBatches(ctx, todo)
+	e.outlastSyncRound(ctx, todo)
+	if e.journalFailure == nil {
+		e.appendJournal(append(e.newRefusalEntries(), JournalEntry{Kind: KindEnd, Summary: e.summary()})...)
+	}
+}
+
+func (e *engine) writeBatches(ctx context.Context, todo []*groupJob) {
 	n := e.opts.BatchSize
 	if e.plan.Options.AllOrNothing {
 		n = max(len(todo), 1)
@@ -234,9 +242,6 @@ func (e *engine) write(ctx context.Context) {
 			}
 			e.opts.Progress(text)
 		}
-	}
-	if e.journalFailure == nil {
-		e.appendJournal(append(e.newRefusalEntries(), JournalEntry{Kind: KindEnd, Summary: e.summary()})...)
 	}
 }
 
@@ -416,11 +421,7 @@ func (j *groupJob) readBack(e *engine, now LiveGroup) {
 		case j.sameCommit(p.found, p.want):
 			p.state = p.stateWhenDone()
 		case p.writeErr == nil:
-			p.state, p.code = StateReadBackDiffers, codes.VerifyMismatch
-			p.why = fmt.Sprintf("%s was sent, but the offset is %s", formatCommit(p.want), formatCommit(p.found))
-			if why := e.explainOverwrite(j, p); why != "" {
-				p.code, p.why = codes.WillBeOverwritten, p.why+": "+why
-			}
+			e.markDifferent(j, p)
 		case j.sameCommit(p.found, p.before) && isDefiniteFailure(p.writeErr):
 			p.state, p.code, p.why = StateFailed, findingCodeForWriteError(p.writeErr), p.writeErr.Error()
 		case j.sameCommit(p.found, p.before):
@@ -431,6 +432,15 @@ func (j *groupJob) readBack(e *engine, now LiveGroup) {
 			p.why = fmt.Sprintf("%v; the offset is %s, neither the previous offset (%s) nor the one sent (%s)",
 				p.writeErr, formatCommit(p.found), formatCommit(p.before), formatCommit(p.want))
 		}
+	}
+}
+
+// markDifferent records that p.found has replaced a commit that the broker accepted.
+func (e *engine) markDifferent(j *groupJob, p *partitionJob) {
+	p.state, p.code = StateReadBackDiffers, codes.VerifyMismatch
+	p.why = fmt.Sprintf("%s was sent, but the offset is %s", formatCommit(p.want), formatCommit(p.found))
+	if why := e.explainOverwrite(j, p); why != "" {
+		p.code, p.why = codes.WillBeOverwritten, p.why+": "+why
 	}
 }
 

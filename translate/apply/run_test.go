@@ -417,7 +417,7 @@ func TestReadBackDiffers(t *testing.T) {
 		p.Groups[1].Rows[0].MM2Offset = &mm2
 		p.SetDigest()
 		w.beforeRead = func(n int) {
-			if n == 4 { // the read-back of the first batch
+			if n >= 4 { // from the read-back of the first batch on, so that a second write does not last either
 				w.groups["full"].offsets[tp("a.t", 0)] = *tt.found
 			}
 		}

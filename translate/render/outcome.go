@@ -358,7 +358,7 @@ func (t *printer) outcomeRows(out *apply.Outcome) error {
 			for _, p := range g.Partitions {
 				good := p.State == apply.StateWritten || p.State == apply.StateOffsetDeleted || p.State == apply.StateAlreadyCorrect || p.State == apply.StateUntouched && p.Code == 0
 				toldWithItsGroup := p.State == apply.StateRefused && (p.Code == 0 || g.State == apply.StateRefused && p.Code == g.Code)
-				saysNothingNew := good && p.Remark == "" || toldWithItsGroup
+				saysNothingNew := good && (p.Remark == "" || p.IsRemarkRoutine) || toldWithItsGroup
 				if good == bad || saysNothingNew && !t.opts.Verbose {
 					continue
 				}
