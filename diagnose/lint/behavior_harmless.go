@@ -2,10 +2,12 @@ package lint
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
 // These are parts of the names of settings whose effect no behavior shows.
@@ -38,10 +40,21 @@ func (r remedy) isRisky(c change) bool {
 		return !isRespelling
 	case strings.HasSuffix(c.key, ".interval.seconds") && (isOffOrZero(c.value) || r.setup.turnsOff(settingNameOf(c.key))):
 		return true
+	case mm2.ContainsAny(c.key, rateSettings) && c.kind == renameKey:
+		return writesMoreThanByDefault(settingNameOf(c.key), c.value)
 	case mm2.ContainsAny(c.key, rateSettings):
-		return !isRespelling && c.kind != renameKey
+		return !isRespelling
 	}
 	return false
+}
+
+// writesMoreThanByDefault is for one of the rateSettings. Those that refresh topics and groups only read.
+func writesMoreThanByDefault(name, value string) bool {
+	key, _ := conf.LookupMM2Key(name)
+	text, _ := key.Default(mm2.Version{})
+	byDefault, _ := strconv.Atoi(text)
+	wanted, err := strconv.Atoi(strings.TrimSpace(value))
+	return !strings.HasPrefix(name, "refresh.") && (err != nil || wanted < byDefault)
 }
 
 // isOffOrZero reports whether an interval turns its task off, which a negative one does, or leaves it no pause.

@@ -111,6 +111,9 @@ func TestOnlyHarmlessFixesAreWritten(t *testing.T) {
 		{running, "metric.reporter = com.example.Reporter", ""},
 		{running, "plugin.path = /opt/kafka/libs", ""},
 		{running, "emit.checkpoint.interval.seconds = 0", ""},
+		{running, "emit.checkpoint.interval.seconds = 5", ""}, // twelve times the checkpoints
+		{running, "a->b.offset.lag.mx = 0", ""},
+		{running, "emit.checkpoint.interval.seconds = 90", "emit.checkpoints.interval.seconds = 90"},
 		{running + "sync.topic.configs.interval.seconds = -1\n", "a->b.sync.topic.config.interval.seconds = 5", ""},
 		{running, "a.ssl.truststore.location = /stores #1/t.jks", ""},
 		{running, "a.ssl.truststore.location = /t # why", "# why\na.ssl.truststore.location = /t"},

@@ -13,7 +13,7 @@ func TestRepairs(t *testing.T) {
 			"offset-syncs.topic.location = source\n"},
 		{"a name that moves the offset syncs", "offset.syncs.topic.location = target\n",
 			"offset.syncs.topic.location = target\n"},
-		{"a flow's setting after its target", "b.offset.lag.max = 10\n", "a->b.offset.lag.max = 10\n"},
+		{"a flow's setting after its target", "b.offset.lag.max = 200\n", "a->b.offset.lag.max = 200\n"},
 		{"quotes around every element", "b->a.enabled = false\nb->a.topics = \"orders\", \"payments\"\n",
 			"b->a.enabled = false\nb->a.topics = orders, payments\n"},
 		{"quotes in a running flow", "topics = \"orders\", \"payments\"\n", "topics = \"orders\", \"payments\"\n"},
