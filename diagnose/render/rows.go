@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -62,7 +63,8 @@ func (p *printer) showsRows() bool {
 	lead := p.answer.Lead
 	knowsAnyGroup := slices.ContainsFunc(p.report.Groups, func(g finding.GroupOutcome) bool { return g.Outcome != finding.OutcomeUnknown })
 	isCutOff := lead != nil && lead.IsAboutConnection() && lead.Severity == finding.Error && !knowsAnyGroup
-	return !p.opts.ShowGroups && !isCutOff && !isOutage(lead)
+	isSwapped := lead != nil && lead.Slug == slugs.SourceTargetExchanged && len(p.report.Flows) == 1 // the groups are the target's
+	return !p.opts.ShowGroups && !isCutOff && !isSwapped && !isOutage(lead)
 }
 
 func (p *printer) rowView(row *answer.Row, namesFlow bool) rowView {
