@@ -121,7 +121,7 @@ func findSameAddress(f *flow) problems {
 }
 
 // laterAtOneAddress reports whether two aliases have the same bootstrap servers. It returns the cluster that is further down in
-// the file, which is probably the copy.
+// the file, which was probably pasted from the other.
 func (s *setup) laterAtOneAddress(a, b string) (later conf.Cluster, isSame bool) {
 	first, second := s.cluster(a), s.cluster(b)
 	servers := newAddress(first.Bootstrap.Value, "").text

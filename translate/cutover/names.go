@@ -37,7 +37,7 @@ func namesMatching(flag string, patterns, names []string, what string) ([]string
 	return sorted.Set(out), nil
 }
 
-// filter returns a copy of a list with only the elements that satisfy keep.
+// filter is lists.Filter, except that it returns nil only for nil: reports and stored waves tell that from an empty list.
 func filter[T any](list []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(list), func(element T) bool { return !keep(element) })
 }

@@ -107,7 +107,8 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 			if x.positionImpact != nil {
 				again = FormatRange(x.ReRead, x.ReReadUpTo+x.NotMirrored)
 			}
-			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOr(x.Offset, "-"), t.clean(cmp.Or(x.TargetTopic, "-")), numberOr(x.TargetOffset, "-"), again, string(x.safety))
+			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOr(x.Offset, "-"),
+				t.clean(cmp.Or(x.TargetTopic, "-")), numberOr(x.TargetOffset, "-"), again, string(x.safety))
 			if x.Verdict != exactness.Exact && x.Refusal == 0 || o.Verbose {
 				reasons.add(x.Because, fmt.Sprintf("%s-%d", x.Topic, x.Partition))
 			}
