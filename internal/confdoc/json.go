@@ -102,11 +102,15 @@ func (r *jsonReader) value(t json.Token, at, depth int) (*Node, error) {
 }
 
 func (r *jsonReader) parseChildren(n *Node, depth int) error {
-	for r.dec.More() {
+	for { // after Decoder.More, the end of the input would look like any other syntax error
 		at := r.nextTokenOffset()
 		t, err := r.dec.Token()
 		if err != nil {
 			return r.fail(err)
+		}
+		if t == json.Delim('}') || t == json.Delim(']') {
+			n.markDuplicates()
+			return nil
 		}
 		var key *Field
 		if n.Kind == MapNode {
@@ -132,9 +136,4 @@ func (r *jsonReader) parseChildren(n *Node, depth int) error {
 		key.Value = v
 		n.Fields = append(n.Fields, *key)
 	}
-	if _, err := r.dec.Token(); err != nil {
-		return r.fail(err)
-	}
-	n.markDuplicates()
-	return nil
 }

@@ -194,3 +194,13 @@ func checkTree(t *testing.T, b []byte, parse func(string, []byte) ([]Doc, error)
 		})
 	}
 }
+
+func TestJSONThatIsCutOffAnywhereSaysSo(t *testing.T) {
+	const whole = `{"name": "a", "config": {"tasks.max": -1.5, "on": true, "none": null, "list": [1, "x", []]}}`
+	for end := 1; end < len(whole); end++ {
+		_, err := ParseJSON("f", []byte(whole[:end]))
+		if e, is := errors.AsType[*SyntaxError](err); !is || e.Fix != "pass the complete file" {
+			t.Errorf("%s: %v", whole[:end], err)
+		}
+	}
+}
