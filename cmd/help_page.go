@@ -61,13 +61,19 @@ func flagList(flags *pflag.FlagSet, width int) string {
 	shown := new(pflag.FlagSet)
 	flags.VisitAll(func(f *pflag.Flag) {
 		flag := *f
-		if flag.Value.Type() == "stringArray" {
+		switch flag.Value.Type() {
+		case "stringArray":
 			flag.Value, flag.DefValue = repeatableString{}, strings.Trim(f.DefValue, "[]")
+		case "bool":
+			flag.Value = plainSwitch{f.Value}
 		}
 		shown.AddFlag(&flag)
 	})
 	return shown.FlagUsagesWrapped(width)
 }
+
+// plainSwitch stands in for a switch's value in help. It lacks the method IsBoolFlag, for which pflag would print [=true|false].
+type plainSwitch struct{ pflag.Value }
 
 // repeatableString stands in for a repeatable flag's value in help, where pflag would print the name of its Go type.
 type repeatableString struct{ pflag.Value }
