@@ -23,9 +23,9 @@ prebuilt() {
   PATH=$work/$1/bin:$PATH
 }
 
-# jars VERSION... fetches releases of Kafka, and Java to run them.
+# jars VERSION... fetches releases of Kafka, and the Java that the older ones need.
 jars() {
-  install java openjdk-17-jre-headless
+  install "/usr/lib/jvm/java-17-openjdk-$(dpkg --print-architecture)/bin/javac" openjdk-17-jdk-headless
   install mvn maven
   for v in "$@"; do (. fixtures/lab/env.sh; jars "$v" >/dev/null); done
 }

@@ -2,7 +2,6 @@
 # Migration, failover and failback of whole applications, with logins and only the printed commands and ACLs.
 . .ci/common.sh
 
-install javac openjdk-17-jdk-headless
 install jq jq
 install curl curl
 install openssl openssl

@@ -3,7 +3,6 @@
 # mislead the judge, so a wrong verdict counts only if a second run has one too.
 . .ci/common.sh
 
-install javac openjdk-17-jdk-headless
 jars 3.9.1
 go build -o "$work/mm2doctor" .
 halves=(held-out development)

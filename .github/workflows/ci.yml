@@ -11,7 +11,7 @@ permissions:
 
 jobs:
   run:
-    runs-on: ubuntu-24.04 # comes with Java 17 and Maven
+    runs-on: ubuntu-24.04 # comes with JDK 25 and Maven
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -32,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
       - run: go test ./...
 
   systems:
@@ -48,7 +48,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
       - run: go run . demo
       - uses: ./.github/actions/check
         with:

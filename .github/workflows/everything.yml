@@ -31,7 +31,7 @@ jobs:
       fail-fast: false
       matrix:
         step: ${{ fromJSON(needs.list.outputs.steps) }}
-    runs-on: ubuntu-24.04 # comes with Java 17 and Maven
+    runs-on: ubuntu-24.04 # comes with JDK 25 and Maven
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

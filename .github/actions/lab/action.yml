@@ -5,8 +5,12 @@ runs:
   steps:
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
-        go-version: 1.26.x
+        go-version: 1.27.x
         check-latest: true
+    - shell: bash
+      run: |
+        echo "JAVA_HOME=$JAVA_HOME_25_X64" >>"$GITHUB_ENV"
+        echo "$JAVA_HOME_25_X64/bin" >>"$GITHUB_PATH"
     - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
     - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
       with:
