@@ -123,8 +123,7 @@ func printed(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	got := 0
 	err = ts.Exec("sh", "-c", strings.Join(append([]string{line}, args[3:]...), " "))
-	var ee *exec.ExitError
-	if errors.As(err, &ee) {
+	if ee, ok := errors.AsType[*exec.ExitError](err); ok {
 		got = ee.ExitCode()
 	} else {
 		ts.Check(err)

@@ -24,7 +24,7 @@ func withTopicSettings(onSource, onTarget string) func(*snapshot.Snapshot) {
 		"message.timestamp.before.max.ms=9223372036854775807 message.timestamp.after.max.ms=9223372036854775807 "
 	set := func(settings string) func(*snapshot.Topic) {
 		var entries []snapshot.ConfigEntry
-		for _, setting := range strings.Fields(defaults + settings) {
+		for setting := range strings.FieldsSeq(defaults + settings) {
 			key, value, _ := strings.Cut(setting, "=")
 			flows.SetConfig(&entries, key, value)
 		}

@@ -91,9 +91,7 @@ func mutate(t *rapid.T, v any) any {
 		}
 		k := rapid.SampledFrom(sortedKeys(x)).Draw(t, "key")
 		out := make(map[string]any, len(x))
-		for n, e := range x {
-			out[n] = e
-		}
+		maps.Copy(out, x)
 		if rapid.IntRange(0, 9).Draw(t, "drop") == 0 {
 			delete(out, k)
 		} else {

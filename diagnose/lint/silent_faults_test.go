@@ -76,7 +76,7 @@ func TestListOverSeveralLinesIsJoined(t *testing.T) {
 
 func TestDefaultFactorOfHeartbeats(t *testing.T) {
 	small := oneFlow
-	for _, topic := range strings.Fields("checkpoints.topic offset-syncs.topic config.storage offset.storage status.storage") {
+	for topic := range strings.FieldsSeq("checkpoints.topic offset-syncs.topic config.storage offset.storage status.storage") {
 		small += topic + ".replication.factor = 1\n"
 	}
 	small += "replication.factor = 1\n"

@@ -73,7 +73,7 @@ func TestLinesFitTheWidth(t *testing.T) {
 	for _, name := range []string{"broken", "healthy", "unknown", "many"} {
 		for _, width := range []int{80, 100} {
 			prose, _, _ := strings.Cut(string(text(t, reports[name](), Options{Screen: term.Screen{Unicode: true, Width: width}, ExitCode: 1})), "\nPartitions")
-			for _, line := range strings.Split(prose, "\n") {
+			for line := range strings.SplitSeq(prose, "\n") {
 				if strings.Contains(line, "kafka-consumer-groups.sh --boot") {
 					continue
 				}

@@ -46,7 +46,7 @@ func TestACLsOfManyGroupsAreOneStepThatLogsIn(t *testing.T) {
 	cluster := snapshot.Cluster{Alias: "b", Bootstrap: []string{"b1:9092"}, UsesMM2Credentials: true}
 	c := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}).Clusters["b"]
 	var missing []access.Operation
-	for _, group := range strings.Fields("g1 g2 g3 g4 g5") {
+	for group := range strings.FieldsSeq("g1 g2 g3 g4 g5") {
 		missing = append(missing, access.Operation{Operation: "READ", Resource: "GROUP", Name: group})
 	}
 	fix := RenderFixes(nil, nil, GrantACLsFixes(c, "User:mm2", "Grant them.", missing))[0]

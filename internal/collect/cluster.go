@@ -28,8 +28,7 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 	}
 	c.progress("connecting to " + cl.Alias)
 	if err := cl.Client.Connect(ctx); err != nil {
-		var ce *wire.InitialConnectionError
-		if errors.As(err, &ce) {
+		if ce, ok := errors.AsType[*wire.InitialConnectionError](err); ok {
 			fail(&snapshot.ConnectionFailure{
 				Code: ce.Code, Summary: ce.Summary, Why: ce.Cause, Advice: ce.Fix, Listener: ce.ProbeResult,
 				ProtocolKey: ce.ProtocolKey, Protocol: ce.Protocol,

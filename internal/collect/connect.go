@@ -181,8 +181,7 @@ func (c *ConnectClient) getFrom(ctx context.Context, hc *http.Client, worker sec
 	}
 	resp, err := hc.Do(req)
 	if err != nil {
-		var ue *url.Error
-		if errors.As(err, &ue) {
+		if ue, ok := errors.AsType[*url.Error](err); ok {
 			err = ue.Err
 		}
 		return fmt.Errorf("the Connect worker at %s: GET %s: %w; %s", shown, path, err, connectionHint(err))

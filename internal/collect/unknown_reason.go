@@ -22,8 +22,7 @@ func unknownReason(alias, api, resource string, err error) *snapshot.UnknownReas
 	if resource != "" {
 		unknown.API += " " + resource
 	}
-	var we *wire.RequestError
-	if errors.As(err, &we) {
+	if we, ok := errors.AsType[*wire.RequestError](err); ok {
 		unknown.Why = we.Cause()
 		if n := we.Fix(); n != "" {
 			unknown.Why += "; " + n

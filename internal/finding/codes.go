@@ -31,10 +31,8 @@ func LookupSlug(slug Slug) *CodeInfo {
 		if e.Slug == slug {
 			return e
 		}
-		for _, s := range e.Slugs {
-			if s == slug {
-				return e
-			}
+		if slices.Contains(e.Slugs, slug) {
+			return e
 		}
 	}
 	return nil

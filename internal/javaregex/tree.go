@@ -2,7 +2,7 @@ package javaregex
 
 import "slices"
 
-type node interface{}
+type node any
 
 type (
 	seq        []node // concatenation; empty matches the empty string

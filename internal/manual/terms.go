@@ -60,7 +60,7 @@ func newAnalyzer() *analyzer {
 			{regexp.MustCompile(`\b(?:org|io|com|javax?)(?:\.[a-z0-9]+)+\.([A-Z])`), "$1"}, // the package of a Java class
 			{regexp.MustCompile(`([a-z0-9])([A-Z][a-z])`), "$1-$2"},                        // the words of a name in camel case
 		}}
-	for _, word := range strings.Fields(stopWords) {
+	for word := range strings.FieldsSeq(stopWords) {
 		a.stopStems[stem(word)] = true
 	}
 	for _, line := range dataLines(synonymsFile) {

@@ -5,7 +5,7 @@ import "strings"
 // routineLoggers are the classes that, below WARN, report only starts, stops and finished work (seen on 3.6 to 4.1).
 var routineLoggers = func() map[string]bool {
 	set := map[string]bool{}
-	for _, class := range strings.Fields(`AbstractConfig AbstractHerder AbstractLogin AppInfoParser ClassicKafkaConsumer
+	for class := range strings.FieldsSeq(`AbstractConfig AbstractHerder AbstractLogin AppInfoParser ClassicKafkaConsumer
 		DelegatingClassLoader DistributedHerder IdentityReplicationPolicy DefaultReplicationPolicy KafkaBasedLog
 		KafkaConfigBackingStore KafkaConsumer KafkaMetricsCollector KafkaOffsetBackingStore KafkaProducer
 		LegacyKafkaConsumer Metrics MirrorHerder MirrorMaker PluginScanner Reflections RestServer Scheduler

@@ -13,7 +13,7 @@ func TestIsKey(t *testing.T) {
 		false: "topics key.converter secrets->b.enabled config.providers.secrets.class ssl.keystore.location " +
 			"sasl.oauthbearer.token.endpoint.url proxy.bypass ssl.passthrough",
 	} {
-		for _, key := range strings.Fields(keys) {
+		for key := range strings.FieldsSeq(keys) {
 			if IsKey(key) != want {
 				t.Errorf("IsKey(%q) is not %v", key, want)
 			}

@@ -17,7 +17,7 @@ func TestSecretIsNeverPrinted(t *testing.T) {
 	for _, value := range []any{text, &text, address, &address, []Text{text}, holder{text, text, address}} {
 		encoded, err := json.Marshal(value)
 		printed := fmt.Sprint(string(encoded), err)
-		for _, verb := range strings.Fields("%v %+v %#v %s %q %x %d %p") {
+		for verb := range strings.FieldsSeq("%v %+v %#v %s %q %x %d %p") {
 			printed += fmt.Sprintf(verb, value)
 		}
 		if strings.Contains(printed, "hunter2") || strings.Contains(printed, fmt.Sprintf("%x", "hunter2")) {

@@ -161,8 +161,7 @@ func (t tokenEndpoint) fetch(ctx context.Context) (secret.Text, error) {
 	}
 	res, err := t.http.Do(req)
 	if err != nil {
-		var u *url.Error
-		if errors.As(err, &u) {
+		if u, ok := errors.AsType[*url.Error](err); ok {
 			err = u.Err // drop the URL, which may contain a password
 		}
 		if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {

@@ -253,8 +253,7 @@ func (c *Client) explainConnectError(ctx context.Context, addr string, err error
 	if dialFailed(err) {
 		e.Code, e.Cause = ConnectUnreachable, err.Error()+" ("+explainDialError(err)+")"
 		e.Fix = "check the bootstrap address, the network, and that the broker is running"
-		var dns *net.DNSError
-		if errors.As(err, &dns) {
+		if _, ok := errors.AsType[*net.DNSError](err); ok {
 			e.Fix = "check the host name, or map it: --resolve " + addr + "=HOST:PORT"
 		}
 		return e

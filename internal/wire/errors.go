@@ -171,12 +171,10 @@ func ErrorCodeOf(err error) kafka.ErrorCode {
 	if errors.As(err, &e) && e.Code != 0 {
 		return e.Code
 	}
-	var k kafka.ErrorCode
-	if errors.As(err, &k) {
+	if k, ok := errors.AsType[kafka.ErrorCode](err); ok {
 		return k
 	}
-	var g kafkago.Error
-	if errors.As(err, &g) {
+	if g, ok := errors.AsType[kafkago.Error](err); ok {
 		return kafka.ErrorCode(g)
 	}
 	return 0
@@ -186,8 +184,7 @@ func (c *Client) wrapError(api string, n node, err error) error {
 	if err == nil {
 		return nil
 	}
-	var e *RequestError
-	if errors.As(err, &e) {
+	if _, ok := errors.AsType[*RequestError](err); ok {
 		return err
 	}
 	out := &RequestError{Alias: c.alias, API: api, Broker: n.id}
@@ -237,8 +234,7 @@ func isTransient(err error) bool {
 	if err == nil || errors.Is(err, errNoProgress) || errors.Is(err, context.Canceled) {
 		return false
 	}
-	var f fatalError
-	if errors.As(err, &f) { // errors from callbacks are never retried
+	if _, ok := errors.AsType[fatalError](err); ok { // errors from callbacks are never retried
 		return false
 	}
 	if code := ErrorCodeOf(err); code != 0 {
@@ -250,8 +246,7 @@ func isTransient(err error) bool {
 	if isCorrupt(err) {
 		return true
 	}
-	var dns *net.DNSError
-	if errors.As(err, &dns) {
+	if dns, ok := errors.AsType[*net.DNSError](err); ok {
 		return dns.IsTimeout || dns.IsTemporary
 	}
 	var ne net.Error

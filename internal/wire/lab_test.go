@@ -5,6 +5,7 @@ package wire
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"strings"
 	"testing"
@@ -246,9 +247,7 @@ func TestLabSecurity(t *testing.T) {
 	ca := map[string]string{"ssl.truststore.type": "PEM", "ssl.truststore.location": pki + "/ca.crt"}
 	with := func(base map[string]string, kv ...string) map[string]string {
 		m := map[string]string{}
-		for k, v := range base {
-			m[k] = v
-		}
+		maps.Copy(m, base)
 		for i := 0; i < len(kv); i += 2 {
 			m[kv[i]] = kv[i+1]
 		}

@@ -87,8 +87,7 @@ func (r *pageRead) run(ctx context.Context) []PageResult {
 func (r *pageRead) fail(ctx context.Context, failed map[int]error) {
 	var outside []int
 	for i, err := range failed {
-		var f fatalError
-		if errors.As(err, &f) {
+		if f, ok := errors.AsType[fatalError](err); ok {
 			r.out[i].Err = f.error
 		} else if r.out[i].Err = withResource(err, r.tp(i).String()); ErrorCodeOf(err) == kafka.OffsetOutOfRange {
 			outside = append(outside, i)

@@ -95,7 +95,7 @@ func TestPageReturnsAllRecordsOfItsBatches(t *testing.T) {
 func TestRecordFlagsDoNotDependOnPaging(t *testing.T) {
 	fakekafka.Bubble(t, func(t *testing.T) {
 		want := map[string]bool{}
-		for _, s := range strings.Fields("0 1 2c 3a 4a 6a 7t 8a 9c 10c 11a 12a 13c 14 15 16c 17 19") {
+		for s := range strings.FieldsSeq("0 1 2c 3a 4a 6a 7t 8a 9c 10c 11a 12a 13c 14 15 16c 17 19") {
 			want[s] = true
 		}
 		c := serve(t, transactions())

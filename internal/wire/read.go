@@ -81,8 +81,7 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 			}
 			return err
 		})
-		var f fatalError
-		if errors.As(err, &f) {
+		if f, ok := errors.AsType[fatalError](err); ok {
 			return r.stats, f.error
 		}
 		if err != nil {
@@ -197,8 +196,7 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 	r.stats.LogStartOffset = max(r.stats.LogStartOffset, p.logStartOffset)
 	before := r.stats.NextOffset
 	if err := r.deliverBatches(p); err != nil {
-		var s fatalError
-		if errors.As(err, &s) {
+		if _, ok := errors.AsType[fatalError](err); ok {
 			return err
 		}
 		return r.fetchError(batchError(err))

@@ -215,8 +215,7 @@ func writeToCoordinator[K comparable](ctx context.Context, c *Client, api, group
 			entry += ", " + s
 		}
 		err = withResource(c.wrapError(api, node{id: -1}, err), entry)
-		var e *RequestError
-		if errors.As(err, &e) {
+		if e, ok := errors.AsType[*RequestError](err); ok {
 			named := *e
 			named.OutcomeUnknown = doubt[k]
 			if named.Code.IsAuthorizationFailure() && named.Hint == "" {
@@ -232,8 +231,7 @@ func writeToCoordinator[K comparable](ctx context.Context, c *Client, api, group
 // mayHaveApplied reports whether a failed write may have taken effect: there was no response, or the error code is one that the coordinator
 // returns when the outcome of its log append is unknown.
 func mayHaveApplied(err error) bool {
-	var u noResponseError
-	if errors.As(err, &u) {
+	if _, ok := errors.AsType[noResponseError](err); ok {
 		return true
 	}
 	switch ErrorCodeOf(err) {

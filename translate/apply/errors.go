@@ -23,8 +23,7 @@ const (
 )
 
 func kafkaErrorCodeOf(err error) kafka.ErrorCode {
-	var c kafka.ErrorCode
-	if errors.As(err, &c) {
+	if c, ok := errors.AsType[kafka.ErrorCode](err); ok {
 		return c
 	}
 	return wire.ErrorCodeOf(err)
@@ -32,12 +31,10 @@ func kafkaErrorCodeOf(err error) kafka.ErrorCode {
 
 // isDefiniteFailure reports whether a failed request is certain to have had no effect, now or later.
 func isDefiniteFailure(err error) bool {
-	var refused *wire.BlockedRequestError
-	var e *wire.RequestError
-	if errors.As(err, &refused) {
+	if _, ok := errors.AsType[*wire.BlockedRequestError](err); ok {
 		return true
 	}
-	if errors.As(err, &e) {
+	if _, ok := errors.AsType[*wire.RequestError](err); ok {
 		return !wire.IsOutcomeUnknown(err)
 	}
 	c := kafkaErrorCodeOf(err)

@@ -59,7 +59,7 @@ func described(t *testing.T, addr, version string, groups ...string) map[string]
 		args = append(args, "--group", g)
 	}
 	out := map[string][]string{}
-	for _, line := range strings.Split(script(t, version, "kafka-consumer-groups.sh", args...), "\n") {
+	for line := range strings.SplitSeq(script(t, version, "kafka-consumer-groups.sh", args...), "\n") {
 		if f := strings.Fields(line); len(f) >= 6 && slices.Contains(groups, f[0]) {
 			out[f[0]] = append(out[f[0]], f[1]+"-"+f[2]+"="+f[3])
 		}

@@ -41,7 +41,7 @@ func flagged(f search.RecordFlags, rs records) records {
 
 // keyed parses records such as "a1 b1 a-": a key and a value each, with - for a tombstone. Equal words give equal records.
 func keyed(words string) (out records) {
-	for _, w := range strings.Fields(words) {
+	for w := range strings.FieldsSeq(words) {
 		r := search.Record{Key: mixHashes(3, uint64(w[0])), Value: mixHashes(mixHashes(4, uint64(w[0])), uint64(w[1])), Time: epoch + int64(w[1])}
 		if w[1] == '-' {
 			r.Value, r.Flags = 0, search.NullValue

@@ -64,7 +64,7 @@ func TestPersistenceUnderGroupOffsetSync(t *testing.T) {
 				t.Errorf("%s %s: %s", g.Action, g.Persistence.Status, g.Persistence.Reason)
 			}
 			rest := g.Persistence.Steps
-			for _, want := range strings.Split(c.steps, "; ") {
+			for want := range strings.SplitSeq(c.steps, "; ") {
 				i := slices.IndexFunc(rest, func(s finding.FixStep) bool { return strings.HasPrefix(s.Text, want) })
 				if want != "" && i < 0 {
 					t.Errorf("no step %q in its place: %+v", want, g.Persistence.Steps)

@@ -200,8 +200,7 @@ func (o *checkOptions) read(resources []*kube.Resource) ([]loader.File, error) {
 		} else {
 			found, err = o.readOne(name)
 		}
-		var other *notConfigError
-		if errors.As(err, &other) {
+		if _, ok := errors.AsType[*notConfigError](err); ok {
 			others = append(others, err)
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -161,9 +162,7 @@ func createConnector(e *flows.Estate, properties finding.NamedValues) {
 	connector := flows.Connector(class[strings.LastIndex(class, ".")+1:])
 	e.Edit(func(s flows.Settings) {
 		clear(s)
-		for key, value := range given {
-			s[key] = value
-		}
+		maps.Copy(s, given)
 	}, connector)
 	e.SetState(connector, flows.Active)
 }

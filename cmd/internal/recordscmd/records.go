@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -89,10 +90,8 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 	if err != nil {
 		return err
 	}
-	for _, v := range append(o.Groups, o.Topics...) {
-		if v == "" {
-			return problem.Usagef("an empty --group or --topic matches nothing; specify a name, a glob, or /java regex/")
-		}
+	if slices.Contains(append(o.Groups, o.Topics...), "") {
+		return problem.Usagef("an empty --group or --topic matches nothing; specify a name, a glob, or /java regex/")
 	}
 	group, err := session.CompileNameFilter("--group", o.Groups)
 	if err != nil {

@@ -108,7 +108,7 @@ func checkFixes(t *testing.T, name string, b []byte) int {
 		}
 	}
 	// Comments and line endings are preserved.
-	for _, line := range strings.Split(string(b), "\n") {
+	for line := range strings.SplitSeq(string(b), "\n") {
 		if c := strings.TrimSpace(line); strings.HasPrefix(c, "#") && !strings.Contains(string(after), c) {
 			t.Errorf("%s: the comment %q is gone", name, c)
 		}

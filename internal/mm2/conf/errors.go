@@ -188,8 +188,7 @@ func (r *resolver) findProblems(d *Deployment) []*Error {
 		Fix:    "add the line: " + r.likeliestFlow(d) + ".enabled = true"}
 	for _, f := range d.Flows {
 		on, v, err := f.BoolSetting(SourceConnector, "enabled")
-		var bad *Error
-		if errors.As(err, &bad) {
+		if bad, ok := errors.AsType[*Error](err); ok {
 			return append(out, bad)
 		}
 		if !v.IsDefault() && !on {

@@ -70,8 +70,7 @@ func newFilter(l FilterSettings, component Component) (*mm2.Filter, error) {
 		}
 	}
 	filter, err := mm2.NewFilter(l.Include.Value, l.Exclude.Value, l.Exclude.IsDefault())
-	var bad *mm2.FilterError
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*mm2.FilterError](err); ok {
 		e := l.Include
 		if bad.Exclude {
 			e = l.Exclude

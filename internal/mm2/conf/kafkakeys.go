@@ -88,7 +88,7 @@ var lastReleaseWithout = sync.OnceValue(func() map[string]mm2.Version {
 var kafkaKeys = sync.OnceValue(func() map[string]KafkaKey {
 	m := map[string]KafkaKey{}
 	for _, row := range kafkaKeyRows {
-		for _, n := range strings.Fields(row.names) {
+		for n := range strings.FieldsSeq(row.names) {
 			m[n] = KafkaKey{row.typ, row.of}
 		}
 	}

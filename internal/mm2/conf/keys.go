@@ -120,7 +120,7 @@ var frameworkKeys = map[string]mm2.Version{
 var clientKeys = func() map[string]mm2.Version {
 	m := map[string]mm2.Version{}
 	add := func(since mm2.Version, prefix, names string) {
-		for _, n := range strings.Fields(names) {
+		for n := range strings.FieldsSeq(names) {
 			m[prefix+n] = since
 		}
 	}

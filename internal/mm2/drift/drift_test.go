@@ -32,7 +32,7 @@ func TestSameValue(t *testing.T) {
 
 func properties(text string) map[string]string {
 	all := map[string]string{}
-	for _, setting := range strings.Fields(text) {
+	for setting := range strings.FieldsSeq(text) {
 		key, value, _ := strings.Cut(setting, "=")
 		all[key] = value
 	}

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
@@ -24,10 +25,8 @@ func (l CredentialsLoader) FromProfile(name string, instance bool) CredentialsPr
 }
 
 func (l CredentialsLoader) profileCredentials(ctx context.Context, name string, instance bool, visited []string) (Credentials, error) {
-	for _, n := range visited {
-		if n == name {
-			return Credentials{}, fmt.Errorf("the AWS profile %q refers back to itself through source_profile", name)
-		}
+	if slices.Contains(visited, name) {
+		return Credentials{}, fmt.Errorf("the AWS profile %q refers back to itself through source_profile", name)
 	}
 	p, where, err := l.loadProfile(name)
 	if err != nil {

@@ -154,8 +154,7 @@ func credentialsFromJSON(body []byte, sender string) (Credentials, error) {
 func sendAndReadBody(client *http.Client, req *http.Request) ([]byte, int, error) {
 	res, err := client.Do(req)
 	if err != nil {
-		var u *url.Error
-		if errors.As(err, &u) {
+		if u, ok := errors.AsType[*url.Error](err); ok {
 			err = u.Err
 		}
 		return nil, 0, fmt.Errorf("%s did not respond: %w", req.URL.Host, err)

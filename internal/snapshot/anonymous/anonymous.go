@@ -130,12 +130,12 @@ const (
 
 var kindOfField = func() map[string]stringKind {
 	kinds := map[string]stringKind{"metadata": kindOpaque, "class": kindSetting, "logger": kindSetting, "protocol": kindKeyword}
-	for _, field := range strings.Fields(`tool state type protocolType mode history code slug severity kind version workerVersion separator
+	for field := range strings.FieldsSeq(`tool state type protocolType mode history code slug severity kind version workerVersion separator
 		internalSeparator resource pattern operation permission epochs sections apiVersion workerPath setting bugs verdict
 		evidenceLevel assumptions premises level failureCause stop stopped exception allowed denied owner clientRole replay`) {
 		kinds[field] = kindKeyword
 	}
-	for _, field := range strings.Fields(`why because consequence what next fix says api reason rule text trace origin again listener where
+	for field := range strings.FieldsSeq(`why because consequence what next fix says api reason rule text trace origin again listener where
 		accepted key value mm2Version mm2VersionFrom step protocolKey`) {
 		kinds[field] = kindMessage
 	}
