@@ -83,7 +83,7 @@ func ReadJournal(r io.Reader) (*JournalContents, error) {
 		if text := bytes.TrimRight(line, "\r\n"); len(text) > 0 {
 			e, err := parseEntry(text)
 			switch {
-			case err != nil && (!whole || isTruncatedLine(text, err)):
+			case err != nil && (!whole || isTruncatedLine(text)):
 				cut = cmp.Or(cut, fmt.Errorf("line %d: %w", n, err))
 			case err != nil:
 				return nil, fmt.Errorf("line %d: %w", n, err)
@@ -118,9 +118,9 @@ func lineLimit(isHeader bool) limit.Size {
 }
 
 // isTruncatedLine reports whether a line is incomplete JSON or contains the zero bytes that a file system leaves after a crash.
-func isTruncatedLine(line []byte, err error) bool {
-	var s *json.SyntaxError
-	return errors.As(err, &s) && s.Offset >= int64(len(line)) || bytes.IndexByte(line, 0) >= 0
+func isTruncatedLine(line []byte) bool {
+	err := json.NewDecoder(bytes.NewReader(line)).Decode(new(json.RawMessage))
+	return errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF) || bytes.IndexByte(line, 0) >= 0
 }
 
 func parseEntry(b []byte) (JournalEntry, error) {
