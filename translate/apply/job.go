@@ -52,7 +52,6 @@ type partitionJob struct {
 	why        string
 	remark     string
 	mm2Remark  string // about a commit of MirrorMaker 2 that the write replaces
-	isLowered  bool   // group offset sync replaced the written offset with a lower one
 	moved      bool   // someone else changed the offset after the interrupted apply wrote it
 	writeErr   error
 }

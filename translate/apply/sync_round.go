@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -39,51 +40,69 @@ func (e *engine) outlastSyncRound(ctx context.Context, js []*groupJob) {
 			break
 		}
 	}
-	again := lists.Filter(js, (*groupJob).canBeRewritten)
-	for _, j := range again {
-		j.prepareRewrite()
-	}
-	e.writeBatches(ctx, again)
+	e.rewrite(ctx, lists.Filter(js, (*groupJob).canBeRewritten))
 	e.markLowered(ctx, js)
 }
 
-// markLowered reads the groups, and returns how many of their written offsets MirrorMaker 2 has replaced with lower ones.
+// markLowered reads the groups, and records the written offsets that have become lower in a group without members. It returns how
+// many MirrorMaker 2 has lowered so far.
 func (e *engine) markLowered(ctx context.Context, js []*groupJob) (count int) {
 	groups := e.target.Groups(ctx, targetGroupIDs(js))
+	var entries []JournalEntry
 	for _, j := range js {
 		g := groups[j.group]
-		if ctx.Err() != nil || g.ReadError() != nil {
+		if ctx.Err() != nil || g.ReadError() != nil || len(g.Members) > 0 {
 			continue
 		}
+		entry := JournalEntry{Kind: KindVerified, Group: j.group}
 		for _, p := range j.rows {
-			o, hasOffset := g.Offsets[p.tp]
-			wasCommitted := p.writeErr == nil && (p.state == StateWritten && !p.moved || p.state == StateReadBackDiffers && p.needsWrite)
-			isReplaced := wasCommitted && hasOffset && len(g.Members) == 0 && o.Offset < p.want.Offset
-			if p.isLowered = isReplaced && e.explainMM2CommitSincePlan(j, p, &o.CommittedOffset) != ""; p.isLowered {
-				p.found = &o.CommittedOffset
+			now, hasOffset := g.Offsets[p.tp]
+			isWatched := p.state == StateWritten && !p.moved || p.isLoweredByMM2()
+			if isWatched && hasOffset && now.Offset < p.want.Offset && !j.sameCommit(&now.CommittedOffset, p.found) {
+				p.found = &now.CommittedOffset
 				e.markDifferent(j, p)
-				count++
+				entry.Partitions = append(entry.Partitions, p.journalPartition(true))
 			}
 		}
+		if len(entry.Partitions) > 0 {
+			entries = append(entries, entry)
+		}
+		count += lists.Count(j.rows, (*partitionJob).isLoweredByMM2)
 	}
+	e.appendJournal(entries...)
 	return count
 }
 
-// canBeRewritten reports whether the group has lowered offsets, and no other write went wrong.
-func (j *groupJob) canBeRewritten() bool {
-	isLowered := func(p *partitionJob) bool { return p.isLowered }
-	hasFailed := func(p *partitionJob) bool { return p.needsWrite && !p.isDone() && !p.isLowered }
-	return slices.ContainsFunc(j.rows, isLowered) && !slices.ContainsFunc(j.rows, hasFailed)
+func (p *partitionJob) isLoweredByMM2() bool {
+	return p.state == StateReadBackDiffers && p.code == codes.WillBeOverwritten && p.found.Offset < p.want.Offset
 }
 
-// prepareRewrite gives the group the state that it would have in a resumed run, in which only the lowered offsets are left.
-func (j *groupJob) prepareRewrite() {
-	for _, p := range j.rows {
-		switch {
-		case p.isLowered:
-			p.before, p.state, p.code, p.why, p.journaled = p.found, StateUntouched, 0, "", nil
-		case p.state == StateWritten:
-			p.journaled = &partitionHistory{before: p.before, to: p.want, result: KindVerified, state: p.state}
+// canBeRewritten reports whether MirrorMaker 2 has lowered offsets of the group, and nothing else went wrong with its writes.
+func (j *groupJob) canBeRewritten() bool {
+	hasOtherFault := func(p *partitionJob) bool { return severity[p.state] >= severity[StateFailed] && !p.isLoweredByMM2() }
+	return slices.ContainsFunc(j.rows, (*partitionJob).isLoweredByMM2) && !slices.ContainsFunc(j.rows, hasOtherFault)
+}
+
+// rewrite commits the lowered offsets in a run of their own, with the same journal. So they get the checks of any write, and a
+// refusal leaves the first run's results as they are.
+func (e *engine) rewrite(ctx context.Context, js []*groupJob) {
+	second := &engine{plan: e.plan, target: e.target, journal: e.journal, opts: e.opts, journalFailure: e.journalFailure}
+	originals := map[*partitionJob]*partitionJob{}
+	for _, j := range js {
+		// In the journal, a refusal would mean that none of the group's offsets was written.
+		retry := &groupJob{plan: j.plan, group: j.group, groupType: j.groupType, refusalJournaled: true}
+		for _, p := range lists.Filter(j.rows, (*partitionJob).isLoweredByMM2) {
+			row := &partitionJob{plan: p.plan, tp: p.tp, want: p.want, before: p.found, state: StateUntouched}
+			retry.rows, originals[row] = append(retry.rows, row), p
+		}
+		second.jobs = append(second.jobs, retry)
+	}
+	second.writeBatches(ctx, second.jobs)
+
+	e.journalFailure = second.journalFailure
+	for row, p := range originals {
+		if mayHaveTakenEffect := row.isDone() || severity[row.state] >= severity[StateUnknown]; mayHaveTakenEffect {
+			p.before, p.found, p.state, p.code, p.why = row.before, row.found, row.state, row.code, row.why
 		}
 	}
 }

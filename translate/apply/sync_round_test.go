@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -15,7 +16,8 @@ type syncRoundFixture struct {
 	plan   *plan.Plan
 	waited time.Duration
 	// onWait, if not nil, runs during each wait after the writes.
-	onWait func()
+	onWait    func()
+	waitError error
 }
 
 func newSyncRoundFixture() *syncRoundFixture {
@@ -48,20 +50,49 @@ func (f *syncRoundFixture) afterLastWrite(change func()) {
 func (f *syncRoundFixture) apply(t *testing.T) (*Outcome, *memJournal) {
 	t.Helper()
 	f.plan.SetDigest()
+	journal := &memJournal{crashPoint: f.target.crashPoint}
+	out, err := Run(t.Context(), f.plan, f.target, nil, journal, f.options())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out, journal
+}
+
+func (f *syncRoundFixture) resume(t *testing.T, journal *memJournal) *Outcome {
+	t.Helper()
+	journal, contents, err := journal.reopen(t, f.target.crashPoint)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := Resume(t.Context(), contents, f.target, nil, journal, f.options())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+func (f *syncRoundFixture) options() Options {
 	o := testOptions()
 	o.BatchSize, o.IdleCheckDuration = 1, -1
 	o.Sleep = func(_ context.Context, d time.Duration) error {
 		if f.waited += d; f.onWait != nil {
 			f.onWait()
 		}
-		return nil
+		return f.waitError
 	}
-	journal := &memJournal{crashPoint: f.target.crashPoint}
-	out, err := Run(t.Context(), f.plan, f.target, nil, journal, o)
-	if err != nil {
-		t.Fatal(err)
+	return o
+}
+
+// beforeSecondWrite runs change once, between the last read of the wait and the check before the second write.
+func (f *syncRoundFixture) beforeSecondWrite(change func()) {
+	f.onWait = func() {
+		check := f.target.readings + 2
+		f.target.beforeRead = func(reading int) {
+			if reading == check {
+				change()
+			}
+		}
 	}
-	return out, journal
 }
 
 func TestOffsetsThatASyncUnderWayLowersAreWrittenAgain(t *testing.T) {
@@ -112,21 +143,98 @@ func TestOnlyOffsetsThatMirrorMakerLoweredAreWrittenAgain(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*syncRoundFixture)
 		want   int64
+		result string
 	}{
-		"nothing changes": {func(*syncRoundFixture) {}, 55},
+		"nothing changes": {func(*syncRoundFixture) {}, 55, ResultDone},
 		"a consumer commits": {func(f *syncRoundFixture) {
 			f.target.groups["full"].offsets[tp("a.t", 0)] = *at(31, 3, "")
-		}, 31},
+		}, 31, ResultPartial},
 		"the group has members": {func(f *syncRoundFixture) {
 			f.lower("full")
 			f.target.groups["full"].members = []string{"app"}
-		}, 30},
+		}, 30, ResultDone},
 	} {
 		f := newSyncRoundFixture()
 		f.afterLastWrite(func() { c.change(f) })
-		f.apply(t)
-		if got := f.offsetOf("full"); got != c.want || f.waited != 0 {
-			t.Errorf("%s: offset %d after %s, want %d at once", name, got, f.waited, c.want)
+		out, _ := f.apply(t)
+		if got := f.offsetOf("full"); got != c.want || out.Result != c.result || f.waited != 0 {
+			t.Errorf("%s: %s with offset %d after %s, want %s with %d at once", name, out.Result, got, f.waited, c.result, c.want)
 		}
+	}
+}
+
+func TestTheSecondWriteOfAResumedRunChecksTheGroup(t *testing.T) {
+	for name, c := range map[string]struct {
+		commit *plan.CommittedOffset
+		want   int64
+		result string
+	}{
+		"nobody else commits": {at(30, -1, ""), 65, ResultDone},
+		"a consumer commits":  {at(33, 3, ""), 33, ResultPartial},
+	} {
+		f := newSyncRoundFixture()
+		f.target.writeError = func(_, group string, _ kafka.TopicPartition) (error, bool) {
+			if group == "half" {
+				return kafka.ErrorCode(30), false
+			}
+			return nil, false
+		}
+		_, journal := f.apply(t)
+		f.target.writeError = nil
+		f.afterLastWrite(func() { f.lower("half") })
+		f.beforeSecondWrite(func() { f.target.groups["half"].offsets[tp("a.t", 0)] = *c.commit })
+		if out := f.resume(t, journal); out.Result != c.result || out.AlreadyCompleted || f.offsetOf("half") != c.want {
+			t.Errorf("%s: %+v\n%s", name, out, f.target.state())
+		}
+	}
+}
+
+func TestResumeKnowsOfAnOffsetThatWasLoweredBeforeAnInterrupt(t *testing.T) {
+	f := newSyncRoundFixture()
+	f.afterLastWrite(func() { f.lower("full") })
+	f.waitError = context.Canceled
+	first, journal := f.apply(t)
+	if resumed := f.resume(t, journal); first.Result != ResultPartial || resumed.Result != ResultPartial || f.offsetOf("full") != 30 {
+		t.Errorf("%s, then %s; want partial twice\n%s", first.Result, resumed.Result, f.target.state())
+	}
+}
+
+func TestAnOffsetThatIsLoweredJustBeforeTheSecondWriteIsReported(t *testing.T) {
+	f := newSyncRoundFixture()
+	f.plan.Groups[1].Rows[1].MM2Offset = new(int64(31))
+	f.afterLastWrite(func() { f.lower("full") })
+	f.beforeSecondWrite(func() { f.target.groups["full"].offsets[tp("a.t", 1)] = *at(31, -1, "") })
+	out, _ := f.apply(t)
+	if want := (StateCounts{Written: 5, Differs: 1}); out.Summary.Partitions != want || f.offsetOf("full") != 55 {
+		t.Errorf("%+v, want %+v\n%s", out.Summary.Partitions, want, f.target.state())
+	}
+}
+
+func TestARefusedSecondWriteLeavesTheFirstResults(t *testing.T) {
+	f := newSyncRoundFixture()
+	f.plan.Options.AllOrNothing = true
+	f.afterLastWrite(func() { f.lower("full") })
+	f.beforeSecondWrite(func() { f.target.groups["full"].members = []string{"app"} })
+	out, journal := f.apply(t)
+	if want := (StateCounts{Written: 2, Differs: 1}); out.Summary.Groups != want || len(out.RollbackCommands) != 1 {
+		t.Errorf("%+v, want %+v and a rollback command", out, want)
+	}
+	_, contents, err := journal.reopen(t, f.target.crashPoint)
+	if full := &f.plan.Groups[1]; err != nil || contents.HasCommitted(full, &full.Rows[0]) || !contents.HasCommitted(full, &full.Rows[1]) {
+		t.Errorf("%v; the journal must show only the second offset of full as committed:\n%s", err, &journal.b)
+	}
+}
+
+func TestAConsumerThatMirrorMakerHidesIsNotOverwritten(t *testing.T) {
+	f := newSyncRoundFixture()
+	f.afterLastWrite(func() {
+		f.target.groups["half"].offsets[tp("a.t", 0)] = *at(12, 3, "")
+		f.target.beforeRead = func(int) {
+			f.target.beforeRead = nil
+			f.lower("half")
+		}
+	})
+	if out, _ := f.apply(t); out.Result != ResultPartial || f.offsetOf("half") != 30 {
+		t.Errorf("%s, want partial\n%s", out.Result, f.target.state())
 	}
 }
