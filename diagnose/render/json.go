@@ -6,6 +6,8 @@ package render
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"io"
 	"maps"
 
@@ -34,12 +36,13 @@ func WriteJSON(w io.Writer, r *finding.Report) error {
 	for i := range out.SkippedGroups {
 		out.SkippedGroups[i].Examples = cloneNonNil(out.SkippedGroups[i].Examples)
 	}
-	return longjson.Write(w, &out, longjson.Options{Indent: 2, MapElement: func(entry any) any {
-		if p, isRow := entry.(*finding.PartitionResult); isRow { // convert partition results one at a time to save memory
-			return new(jsonRow(*p))
-		}
-		return entry
-	}})
+	return longjson.Write(w, &out, 2, json.WithMarshalers(json.MarshalToFunc(writeRow)))
+}
+
+// writeRow converts one partition result at a time, to save memory.
+func writeRow(to *jsontext.Encoder, p *finding.PartitionResult) error {
+	type converted finding.PartitionResult // another type, or writeRow would be called for it again
+	return json.MarshalEncode(to, new(converted(jsonRow(*p))))
 }
 
 // cloneNonNil copies a slice. The result is never nil, so an empty slice is encoded as [].

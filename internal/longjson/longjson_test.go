@@ -24,7 +24,7 @@ func assertMatchesEncodingJSON[T any](t *testing.T, v *T) {
 	if err := standard.Encode(v); err != nil {
 		t.Fatal(err)
 	}
-	if err := longjson.Write(&got, v, longjson.Options{Indent: 1}); err != nil || got.String() != want.String() {
+	if err := longjson.Write(&got, v, 1); err != nil || got.String() != want.String() {
 		t.Fatalf("%v, got\n%s\nwant\n%s", err, &got, &want)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"slices"
 
@@ -128,29 +130,21 @@ func (p presence) Reason() *UnknownReason { return p.reason }
 // IsZero reports whether the fact was never requested, so that the omitzero JSON option drops it.
 func (p presence) IsZero() bool { return p.state == Unknown && p.reason == nil }
 
-// ValuePointer returns a pointer to the value of a known fact, or nil. It lets package longjson encode a fact of any type.
-func (f *Fact[T]) ValuePointer() any {
-	if f.state != Known {
-		return nil
-	}
-	return &f.v
-}
-
 type unknownJSON struct {
 	Gap *UnknownReason `json:"$unknown"`
 }
 
-// MarshalJSON encodes a known fact as its value, an absent one as null, and an unknown one as {"$unknown": reason}.
-func (f Fact[T]) MarshalJSON() ([]byte, error) { return marshalFact(f.presence, f.v) }
+// MarshalJSONTo encodes a known fact as its value, an absent one as null, and an unknown one as {"$unknown": reason}.
+func (f Fact[T]) MarshalJSONTo(to *jsontext.Encoder) error { return marshalFact(to, f.presence, &f.v) }
 
-func marshalFact(p presence, value any) ([]byte, error) {
+func marshalFact(to *jsontext.Encoder, p presence, value any) error {
 	switch p.state {
-	case Known:
-		return json.Marshal(value)
 	case Absent:
-		return []byte("null"), nil
+		return to.WriteToken(jsontext.Null)
+	case Unknown:
+		value = unknownJSON{p.reason}
 	}
-	return json.Marshal(unknownJSON{p.reason})
+	return jsonv2.MarshalEncode(to, value, jsontext.EscapeForHTML(true)) // a stored snapshot is written again byte for byte
 }
 
 // mayBeginUnknown reports whether a JSON object's first key may be "$unknown", even if escaped. This cheap test saves a second parse.

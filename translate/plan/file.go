@@ -116,7 +116,7 @@ func (p *Plan) Write(w io.Writer) error {
 	if err := p.CheckVersionAndDigest(); err != nil {
 		return err
 	}
-	return longjson.Write(limit.Plan.Writer("", w), p, longjson.Options{Indent: 1})
+	return longjson.Write(limit.Plan.Writer("", w), p, 1)
 }
 
 var commandPattern = lazy.MustCompile(`"command":\s*"translate"`)

@@ -24,7 +24,7 @@ func WritePlanJSON(w io.Writer, p *plan.Plan) error {
 	if out.Findings == nil {
 		out.Findings = []finding.Finding{}
 	}
-	return longjson.Write(limit.Plan.Writer("", w), &out, longjson.Options{Indent: 2})
+	return longjson.Write(limit.Plan.Writer("", w), &out, 2)
 }
 
 // WritePlanCSV writes "group,topic,partition,offset" for each partition with a translated offset, without a header, as

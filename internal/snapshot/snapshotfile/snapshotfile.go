@@ -38,7 +38,7 @@ func IsSnapshotJSON(b []byte) bool {
 
 // WriteJSON writes s as indented JSON. The output is deterministic.
 func WriteJSON(w io.Writer, s *snapshot.Snapshot) error {
-	if err := longjson.Write(limit.Snapshot.Writer("", w), s, longjson.Options{Indent: 1}); err != nil {
+	if err := longjson.Write(limit.Snapshot.Writer("", w), s, 1); err != nil {
 		return fmt.Errorf("snapshot: %w", err)
 	}
 	return nil
