@@ -31,6 +31,7 @@ func TestMembersOnAReturnedSource(t *testing.T) {
 		}
 	}
 	stopsOnB := func(s *snapshot.Snapshot) { billingGroup(s, clusterB).State = snapshot.KnownFact(kafka.StateEmpty) }
+	hasLongTimeout := func(s *snapshot.Snapshot) { billingGroup(s, clusterA).SessionTimeoutMs = 300_000 }
 	justCommitted := func(s *snapshot.Snapshot) { billingGroup(s, clusterA).Offsets.OrZero()[0].Time = s.TakenAt - 1000 }
 	for name, tc := range map[string]struct {
 		steps      []moveStep
@@ -41,6 +42,9 @@ func TestMembersOnAReturnedSource(t *testing.T) {
 		"within the timeout":        {steps: []moveStep{seenBefore(30_000)}, want: finding.VerdictHealthy},
 		"after the timeout":         {steps: []moveStep{seenBefore(60_000)}, want: finding.VerdictBroken},
 		"after several short polls": {steps: []moveStep{seenBefore(30_000)}, readableMs: 60_000, want: finding.VerdictBroken},
+		"within a longer timeout":   {steps: []moveStep{seenBefore(30_000), hasLongTimeout}, readableMs: 290_000, want: finding.VerdictHealthy},
+		"after a longer timeout":    {steps: []moveStep{seenBefore(30_000), hasLongTimeout}, readableMs: 310_000, want: finding.VerdictBroken},
+		"a longer one, in one run":  {steps: []moveStep{seenBefore(60_000), hasLongTimeout}, want: finding.VerdictBroken},
 		"they commit":               {steps: []moveStep{seenBefore(5000), hasOffsets(clusterA, offsetIn("orders", 60, 0))}, want: finding.VerdictBroken},
 		"same leader, none on b":    {steps: []moveStep{hasOffsets(clusterA, offsetIn("orders", 50, 2)), stopsOnB}, want: finding.VerdictBroken},
 		"they have just committed":  {steps: []moveStep{justCommitted}, want: finding.VerdictBroken},

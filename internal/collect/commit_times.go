@@ -78,7 +78,7 @@ func (r *groupRecords) setTimesOf(g *snapshot.Group) {
 		}
 	}
 	if isEmpty := g.State.OrZero() == kafka.StateEmpty; r.state != nil && r.state.Empty == isEmpty {
-		g.StateSince = r.state.Time
+		g.StateSince, g.SessionTimeoutMs = r.state.Time, r.state.SessionTimeoutMs
 	}
 }
 

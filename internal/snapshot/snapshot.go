@@ -281,6 +281,8 @@ type Group struct {
 	RemovedOffsets Fact[[]OffsetTombstone] `json:"removed,omitzero"`
 	// StateSince is when a classic group entered its current state (currentStateTimestamp in __consumer_offsets, ms), or 0 if unknown.
 	StateSince int64 `json:"since,omitempty"`
+	// SessionTimeoutMs is the longest of a classic group's members, or 0 if unknown. Only commands that keep polling use it.
+	SessionTimeoutMs int64 `json:"-"`
 	// SharePositions holds the progress of a share group (KIP-932), which has no committed offsets. It is sorted by topic and partition.
 	SharePositions Fact[[]SharePosition] `json:"shares,omitzero"`
 }

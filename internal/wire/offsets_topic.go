@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // OffsetCommitRecord is an offset commit record from __consumer_offsets. Tombstone means that the offset expired, or that the offset or its
@@ -37,6 +38,8 @@ type GroupStateRecord struct {
 	Group string
 	Time  int64
 	Empty bool
+	// SessionTimeoutMs is the longest of its members. No request to a broker returns that.
+	SessionTimeoutMs int64
 }
 
 // ConsumerOffsetsHandlers holds callbacks that get the records of a partition one at a time, in offset order.
@@ -187,5 +190,6 @@ func decodeGroupState(r *kafka.Record) (GroupStateRecord, bool) {
 	if k.ReadFrom(r.Key) != nil || v.ReadFrom(r.Value) != nil || v.Version < 2 || v.CurrentStateTimestamp <= 0 {
 		return GroupStateRecord{}, false
 	}
-	return GroupStateRecord{Group: k.Group, Time: v.CurrentStateTimestamp, Empty: len(v.Members) == 0}, true
+	timeout := lists.Max(v.Members, func(m kmsg.GroupMetadataValueMember) int64 { return int64(m.SessionTimeoutMillis) })
+	return GroupStateRecord{Group: k.Group, Time: v.CurrentStateTimestamp, Empty: len(v.Members) == 0, SessionTimeoutMs: timeout}, true
 }

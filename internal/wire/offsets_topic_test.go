@@ -50,7 +50,7 @@ func TestReadCommits(t *testing.T) {
 		defer cl.Close()
 		gm := kmsg.GroupMetadataKey{Version: 2, Group: "billing"}
 		empty := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 77}
-		stable := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 88, Members: []kmsg.GroupMetadataValueMember{{MemberID: "m"}}}
+		stable := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 88, Members: []kmsg.GroupMetadataValueMember{{MemberID: "m", SessionTimeoutMillis: 90_000}}}
 		isAborted := commitRecord(3, "billing", 9)
 		isAborted.Value = nil
 		rs := []*kgo.Record{commitRecord(0, "billing", 1), commitRecord(1, "billing", 2), commitRecord(2, "billing", 3), commitRecord(3, "billing", 4), commitRecord(4, "billing", 5),
@@ -63,7 +63,7 @@ func TestReadCommits(t *testing.T) {
 		if bad := c.ReadRecentCommits(ctx(t), []string{"billing", "nobody"}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { got = append(got, cm) }, func(e GroupStateRecord) { entered = append(entered, e) }}); len(bad) > 0 {
 			t.Fatal(bad)
 		}
-		if want := []GroupStateRecord{{"billing", 77, true}, {"billing", 88, false}}; !slices.Equal(entered, want) {
+		if want := []GroupStateRecord{{"billing", 77, true, 0}, {"billing", 88, false, 90_000}}; !slices.Equal(entered, want) {
 			t.Errorf("entered %+v, want %+v", entered, want)
 		}
 		if len(got) != 6 {

@@ -22,12 +22,14 @@ func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string)
 	} else if move := DepartureOf(f).Move; move != nil && !f.Model.IsForMove && mayHaveHadOutage(f, move) {
 		departed = move.Groups
 	}
-	if msOfSourceInView(f, readableSince) >= LeftoverMembersMs {
-		return nil
-	}
+	inView := msOfSourceInView(f, readableSince)
 	mayBeConsumed := func(row flow.GroupPartition) bool { return !mayHaveLeftSource(row) }
 	for _, group := range departed {
-		if !f.Src.GroupHasMembers(group) {
+		listedFor := int64(LeftoverMembersMs)
+		if readableSince > 0 { // a single run would end before a longer timeout, and so disregard live members
+			listedFor = max(listedFor, flow.LookupGroup(f.Src, group).OrZero().SessionTimeoutMs+flow.DeadlineMarginMs)
+		}
+		if !f.Src.GroupHasMembers(group) || inView >= listedFor {
 			continue
 		}
 		if rows := f.SourceRowsOf(group); len(rows) > 0 && !slices.ContainsFunc(rows, mayBeConsumed) {
