@@ -45,7 +45,7 @@ func (e *engine) outlastSyncRound(ctx context.Context, js []*groupJob) {
 }
 
 // markLowered reads the groups, and records the written offsets that have become lower in a group without members. It returns how
-// many MirrorMaker 2 has lowered so far.
+// many of them MirrorMaker 2 has lowered, and not raised again.
 func (e *engine) markLowered(ctx context.Context, js []*groupJob) (count int) {
 	groups := e.target.Groups(ctx, targetGroupIDs(js))
 	var entries []JournalEntry
@@ -58,11 +58,19 @@ func (e *engine) markLowered(ctx context.Context, js []*groupJob) (count int) {
 		for _, p := range j.rows {
 			now, hasOffset := g.Offsets[p.tp]
 			isWatched := p.state == StateWritten && !p.moved || p.isLoweredByMM2()
-			if isWatched && hasOffset && now.Offset < p.want.Offset && !j.sameCommit(&now.CommittedOffset, p.found) {
+			if !isWatched || !hasOffset || j.sameCommit(&now.CommittedOffset, p.found) {
+				continue
+			}
+			switch {
+			case j.sameCommit(&now.CommittedOffset, p.want): // MirrorMaker 2's next checkpoint is exact
+				p.found, p.state, p.code, p.why = &now.CommittedOffset, StateWritten, 0, ""
+			case now.Offset < p.want.Offset:
 				p.found = &now.CommittedOffset
 				e.markDifferent(j, p)
-				entry.Partitions = append(entry.Partitions, p.journalPartition(true))
+			default:
+				continue
 			}
+			entry.Partitions = append(entry.Partitions, p.journalPartition(true))
 		}
 		if len(entry.Partitions) > 0 {
 			entries = append(entries, entry)

@@ -238,3 +238,13 @@ func TestAConsumerThatMirrorMakerHidesIsNotOverwritten(t *testing.T) {
 		t.Errorf("%s, want partial\n%s", out.Result, f.target.state())
 	}
 }
+
+func TestAnOffsetThatMirrorMakerRaisesToThePlannedOneIsNoFault(t *testing.T) {
+	f := newSyncRoundFixture()
+	f.afterLastWrite(func() { f.lower("half") })
+	f.onWait = func() { f.target.groups["half"].offsets[tp("a.t", 0)] = *at(65, -1, "") }
+	out, _ := f.apply(t)
+	if want := (StateCounts{Written: 6}); out.Result != ResultDone || out.Summary.Partitions != want {
+		t.Errorf("%s, %+v; want done, %+v", out.Result, out.Summary.Partitions, want)
+	}
+}
