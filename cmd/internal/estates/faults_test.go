@@ -19,6 +19,9 @@ type fault struct {
 	correct, faulty string
 }
 
+// wrongConnector needs the long run. It keeps only two of the short run's estates from healing, which is within healingLeeway.
+const wrongConnector = "a fix changes the wrong connector"
+
 // If the code of one is gone, replace it with another fault of its kind.
 var deliberateFaults = []fault{
 	{
@@ -35,7 +38,7 @@ var deliberateFaults = []fault{
 		"for _, row := range f.GroupPartitions { k = check.KeyOfRow(row); own[k] = append(own[k], x) }",
 	},
 	{
-		"a fix changes the wrong connector", "diagnose/repair/step_config.go",
+		wrongConnector, "diagnose/repair/step_config.go",
 		"return ConfigStep{Connectors: f.ConnectorsUsingKey(key),", "return ConfigStep{Connectors: []string{flow.SourceConnectorClass},",
 	},
 	{
@@ -52,7 +55,11 @@ func TestDeliberateFaults(t *testing.T) {
 			if !*triesFaults {
 				return
 			}
-			output, _ := exec.Command("go", "test", "-overlay", overlay, "-vet=off", "-run", "^TestScoreHasNotFallen$").CombinedOutput()
+			measure := exec.Command("go", "test", "-overlay", overlay, "-vet=off", "-timeout", "0", "-run", "^TestScoreHasNotFallen$")
+			if f.name == wrongConnector {
+				measure.Env = append(os.Environ(), "MM2DOCTOR_TEST_LONG=1")
+			}
+			output, _ := measure.CombinedOutput()
 			if !strings.Contains(string(output), hasFallen) {
 				t.Fatalf("the score does not fall:\n%s", output)
 			}

@@ -15,7 +15,7 @@ type totals struct {
 // bestTotals are the best that the product has reached, by the number of estates from seed 1 on. Raise them when it does better.
 var bestTotals = map[uint64]totals{
 	24:  {right: 419, rightOrDeciding: 419, healed: 19, falseExit0: 0, falseAlarm: 0, newSkips: 0},
-	200: {right: 2116, rightOrDeciding: 2208, healed: 95, falseExit0: 0, falseAlarm: 292, newSkips: 5},
+	200: {right: 3232, rightOrDeciding: 3232, healed: 139, falseExit0: 0, falseAlarm: 12, newSkips: 1},
 }
 
 // healingLeeway allows for estates whose healing has ended differently on a loaded machine. The grades of the looks have not.
