@@ -1,6 +1,7 @@
 package operations_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -49,8 +50,8 @@ func newSurvivor(t *testing.T, partitions int32) *survivor {
 	s := &survivor{t: t, lostAt: time.Now().Add(-10 * time.Minute), partitions: partitions}
 	s.cluster = fakekafka.Start(t, kfake.NumBrokers(1), kfake.SeedTopics(partitions, "orders"), kfake.SeedTopics(1, checkpointsOfLost, syncsOfLost))
 	manual := kgo.RecordPartitioner(kgo.ManualPartitioner())
-	s.replicator = fakekafka.Client(t, s.cluster.ListenAddrs(), manual, kgo.DisableIdempotentWrite())
-	s.mover = fakekafka.Client(t, s.cluster.ListenAddrs(), manual)
+	s.replicator = fakekafka.Client(t, s.cluster.ListenAddrs(), manual, kgo.ManualFlushing(), kgo.DisableIdempotentWrite())
+	s.mover = fakekafka.Client(t, s.cluster.ListenAddrs(), manual, kgo.ManualFlushing())
 	s.cluster.ControlKey(kmsg.DescribeProducers.Int16(), s.describeProducers) // the fake lists only transactional producers
 	return s
 }
@@ -73,6 +74,17 @@ func (s *survivor) describeProducers(request kmsg.Request) (kmsg.Response, error
 	return response, nil, true
 }
 
+// produce writes one batch to each partition. On a slow machine, a linger would end early and add batches, and so pages.
+func (s *survivor) produce(by *kgo.Client, records ...*kgo.Record) {
+	results := kgo.AbortingFirstErrPromise(by)
+	for _, record := range records {
+		by.Produce(s.t.Context(), record, results.Promise())
+	}
+	if err := errors.Join(by.Flush(s.t.Context()), results.Err()); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
 // write appends n records to each partition. Their timestamps are the given time after the loss.
 func (s *survivor) write(by *kgo.Client, n int, after time.Duration) {
 	var records []*kgo.Record
@@ -82,7 +94,7 @@ func (s *survivor) write(by *kgo.Client, n int, after time.Duration) {
 			records = append(records, &kgo.Record{Topic: "orders", Partition: partition, Value: fmt.Append(nil, s.written), Timestamp: s.lostAt.Add(after)})
 		}
 	}
-	fakekafka.Produce(s.t, by, records...)
+	s.produce(by, records...)
 	if by == s.mover {
 		s.listed = append(s.listed, kmsg.DescribeProducersResponseTopicPartitionActiveProducer{ProducerID: records[0].ProducerID,
 			LastSequence: int32(n - 1), LastTimestamp: s.lostAt.Add(after).UnixMilli(), CoordinatorEpoch: -1, CurrentTxnStartOffset: -1})
@@ -96,14 +108,14 @@ func (s *survivor) checkpoint(upstream, downstream int64) {
 			Upstream: upstream, Downstream: downstream})
 		records = append(records, &kgo.Record{Topic: checkpointsOfLost, Key: key, Value: value, Timestamp: s.lostAt})
 	}
-	fakekafka.Produce(s.t, s.replicator, records...)
+	s.produce(s.replicator, records...)
 }
 
 func (s *survivor) syncEveryHundredth(end int64) {
 	s.settings = "offset-syncs.topic.location = target\n"
 	for offset := int64(0); offset < end; offset += 100 {
 		key, value, _ := formatters.EncodeOffsetSync(formatters.OffsetSyncRecord{Topic: "orders", Upstream: offset, Downstream: offset})
-		fakekafka.Produce(s.t, s.replicator, &kgo.Record{Topic: syncsOfLost, Key: key, Value: value, Timestamp: s.lostAt.Add(-time.Minute)})
+		s.produce(s.replicator, &kgo.Record{Topic: syncsOfLost, Key: key, Value: value, Timestamp: s.lostAt.Add(-time.Minute)})
 	}
 }
 
