@@ -50,7 +50,8 @@ func TestReadCommits(t *testing.T) {
 		defer cl.Close()
 		gm := kmsg.GroupMetadataKey{Version: 2, Group: "billing"}
 		empty := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 77}
-		stable := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 88, Members: []kmsg.GroupMetadataValueMember{{MemberID: "m", SessionTimeoutMillis: 90_000}}}
+		stable := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 88,
+			Members: []kmsg.GroupMetadataValueMember{{MemberID: "m", SessionTimeoutMillis: 90_000}}}
 		isAborted := commitRecord(3, "billing", 9)
 		isAborted.Value = nil
 		rs := []*kgo.Record{commitRecord(0, "billing", 1), commitRecord(1, "billing", 2), commitRecord(2, "billing", 3), commitRecord(3, "billing", 4), commitRecord(4, "billing", 5),
