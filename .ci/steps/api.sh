@@ -2,7 +2,7 @@
 # The two public packages must stay backward compatible.
 . .ci/common.sh
 
-released=9c5a839c
+released=4901cfc9
 git cat-file -e "$released^{commit}" || { echo "the public API is not checked: the history lacks $released"; exit "$not_checked"; }
 go build -modfile=.ci/tools.mod -o "$work/apidiff" golang.org/x/exp/cmd/apidiff
 mkdir "$work/released"

@@ -29,7 +29,7 @@ var Version = "dev"
 func Tool() finding.ToolInfo { return finding.ToolInfo{Name: "mm2doctor", Version: Version} }
 
 // lastRelease is the newest version in docs/compatibility.md.
-const lastRelease = "0.9"
+const lastRelease = "0.10"
 
 // DescribeBuild names the version of a build, or the release that it follows, and its commit. build may be nil.
 func DescribeBuild(version string, build *debug.BuildInfo) string {

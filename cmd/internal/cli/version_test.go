@@ -10,9 +10,9 @@ import (
 
 func TestDescribeBuild(t *testing.T) {
 	for _, tc := range []struct{ version, module, revision, modified, want string }{
-		{"dev", "(devel)", "", "", "dev (go1.26), after 0.9, commit unknown"},
-		{"dev", "v0.0.0-20260105120000-1a2b3c4d5e6f", "", "", "dev (go1.26), after 0.9, commit 1a2b3c4d"},
-		{"dev", "v0.6.0+dirty", "1a2b3c4d5e6f", "true", "dev (go1.26), after 0.9, commit 1a2b3c4d with local changes"},
+		{"dev", "(devel)", "", "", "dev (go1.26), after 0.10, commit unknown"},
+		{"dev", "v0.0.0-20260105120000-1a2b3c4d5e6f", "", "", "dev (go1.26), after 0.10, commit 1a2b3c4d"},
+		{"dev", "v0.6.0+dirty", "1a2b3c4d5e6f", "true", "dev (go1.26), after 0.10, commit 1a2b3c4d with local changes"},
 		{"dev", "v0.6.0", "", "", "v0.6.0 (go1.26), commit unknown"},
 		{"0.6.0", "v0.6.0", "1a2b3c4d5e6f", "false", "0.6.0 (go1.26), commit 1a2b3c4d"},
 	} {
