@@ -4,14 +4,12 @@
 package cmd
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"os/signal"
 	"path/filepath"
-	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -22,8 +20,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -32,8 +30,8 @@ func Main(args []string, s *term.Streams) (code int) {
 	var events output.Stream
 	var message string
 	defer func() {
-		if p := recover(); p != nil {
-			code, message = exit.Incomplete, panicMessage(p, debug.Stack())
+		if bug := task.PanicOf(recover()); bug != nil {
+			code, message = exit.Incomplete, panicMessage(bug)
 			fmt.Fprintln(s.Err, "mm2doctor: "+message)
 		}
 		events.End(time.Now(), code, message)
@@ -96,18 +94,10 @@ func execute(ctx context.Context, root *cobra.Command, args []string) error {
 	return root.ExecuteContext(ctx)
 }
 
-// ownStackFrame matches a stack frame of mm2doctor's own code, and captures its file and line.
-var ownStackFrame = lazy.MustCompile(`mm2doctor/mm2doctor/[^\n]*\n\t[^\n]*/((?:cmd|diagnose|formatters|internal|translate)/[\w./-]+\.go:\d+)`)
-
-// panicMessage formats a panic as a one-line bug report with the innermost mm2doctor source line in the stack.
-func panicMessage(p any, stack []byte) string {
-	at := "an unknown location"
-	if _, below, found := bytes.Cut(stack, []byte("\npanic(")); found {
-		if m := ownStackFrame.FindSubmatch(below); m != nil {
-			at = string(m[1])
-		}
-	}
-	return fmt.Sprintf("the command ended early because of a bug in mm2doctor (%v, at %s), not a problem in your clusters; if it was writing, its journal shows what was written; run it again, and report this line with %s", p, at, versionText())
+// panicMessage is a bug report of one line.
+func panicMessage(bug *task.Panic) string {
+	return fmt.Sprintf("the command ended early because of %v; if it was writing, its journal shows what was written; "+
+		"run it again, and report this line with %s", bug, versionText())
 }
 
 // pluginAdvice tells a user who has only the kubectl plugin how to make printed commands work. program is the path that was started.

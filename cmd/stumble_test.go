@@ -1,19 +1,16 @@
 package cmd
 
 import (
-	"runtime/debug"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 func TestPanicIsReportedInOneLine(t *testing.T) {
-	var text string
-	func() {
-		defer func() { text = panicMessage(recover(), debug.Stack()) }()
-		var none []int
-		_ = none[len(text)]
-	}()
-	for _, want := range []string{"index out of range", "at cmd/stumble_test.go:14", "report this line with mm2doctor "} {
+	crashing := task.Run(func() { panic(task.PlantedPanic("index out of range")) })
+	text := panicMessage(task.Catch(func() { crashing.Wait() }))
+	for _, want := range []string{"index out of range", "at cmd/stumble_test.go:11", "report this line with mm2doctor "} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not in %q", want, text)
 		}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // Rounds lets a diagnosis ask for an early round of the work that runs alongside it, such as saving a flow's offsets. The
@@ -39,13 +41,12 @@ func (r *Rounds) Pause(ctx context.Context, flow string, d time.Duration, sleep 
 	}
 	ctx, wake := context.WithCancel(ctx)
 	defer wake()
-	slept := make(chan error, 1)
-	go func() { slept <- sleep(ctx, d) }()
+	sleeping := task.Start(func() error { return sleep(ctx, d) })
 	select {
 	case requests.serving = <-requests.next:
 		return nil
-	case err := <-slept:
-		return err
+	case <-sleeping.Done():
+		return sleeping.Wait()
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -33,7 +34,7 @@ func (s *Server) Start(l net.Listener) (stop func()) {
 	mux.HandleFunc("GET /healthz", s.serveHealth)
 	server := &http.Server{Handler: mux, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, IdleTimeout: 5 * time.Minute,
 		MaxHeaderBytes: 64 << 10}
-	go server.Serve(l)
+	task.Detach(func() { server.Serve(l) }, task.Ignore) // net/http recovers from the panic of a handler itself
 	return func() { server.Close() }
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 const DefaultInterval = 30 * time.Second
@@ -66,6 +67,7 @@ type Watcher struct {
 
 	session    *session.Session
 	series     *diagnose.Series
+	beside     *task.Future[struct{}] // the run of Config.RunAlongside; may be nil
 	stopBeside func()
 	lagHistory lag.History // outlives a session, so that a changed configuration does not reset the age of the lag
 }
@@ -109,6 +111,9 @@ func (w *Watcher) heldBack() time.Duration {
 }
 
 func (w *Watcher) diagnoseOnce(ctx context.Context) *Status {
+	if w.beside != nil && w.beside.IsDone() {
+		w.beside.Wait() // repeats its panic, since watch must not go on as if it still saved offsets
+	}
 	status := &Status{Report: &finding.Report{}}
 	if err := w.openSessionIfNeeded(ctx); w.session == nil {
 		status.Err = err
@@ -171,13 +176,12 @@ func (w *Watcher) startBeside(ctx context.Context) {
 		return
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	own, ended := w.session.Fork(), make(chan struct{})
-	go func() {
-		defer close(ended)
+	own := w.session.Fork()
+	beside := task.Run(func() {
 		defer own.Close()
 		w.config.RunAlongside(ctx, own)
-	}()
-	w.stopBeside = func() { cancel(); <-ended }
+	})
+	w.beside, w.stopBeside = beside, func() { cancel(); beside.Wait() }
 }
 
 func (w *Watcher) closeSession() {

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -44,7 +44,7 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 		return
 	}
 	cl.readMetadata(ctx, c)
-	var wg sync.WaitGroup
+	var wg task.Group
 	defer wg.Wait()
 	wg.Go(func() { cl.lookUpUnlisted(ctx, c.internalTopics(cl)) })
 	if cl.isTarget { // prefetch ListGroups, since the target's groups are the first thing that a snapshot reads

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -159,7 +160,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	}
 	c.chooseTopics(flows)
 	c.dateUnmatchedOffsets(flows)
-	var background sync.WaitGroup // commit times take three round trips but can be read in any order, so they are read in the background
+	var background task.Group // commit times take three round trips but can be read in any order, so they are read in the background
 	background.Go(func() {
 		c.eachCluster(func(cl *cluster) {
 			reader := &commitReader{client: cl.Client, groups: c.replicatedGroups(cl, flows), budget: defaultCommitBudget}
@@ -169,7 +170,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 		})
 		c.dateJobsOnSources(ctx, flows, s.StartedAt)
 	})
-	var storage sync.WaitGroup
+	var storage task.Group
 	isLocal := make([]map[string]bool, len(flows))
 	for i := range flows {
 		src, names := c.byAlias[flows[i].Source], c.syncedTopics(&flows[i])
@@ -210,7 +211,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 // readReplicationState reads the target groups, then each flow's checkpoints and worker state, then its offset syncs. MirrorMaker 2 writes
 // them in the opposite order, so a checkpoint that mm2doctor has read never depends on a sync that it missed.
 func (c *collector) readReplicationState(ctx context.Context, flows, unselected []snapshot.Flow) {
-	var others sync.WaitGroup
+	var others task.Group
 	defer others.Wait()
 	c.shortTopics = c.findShortTopics(ctx, flows, &others)
 	var names []string
@@ -227,7 +228,7 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 	heartbeats := c.shareHeartbeats(ctx, flows)
 	c.eachFlow(flows, func(f *snapshot.Flow) {
 		beside := *f
-		var wg sync.WaitGroup
+		var wg task.Group
 		wg.Go(func() { c.readHeartbeat(ctx, &beside, heartbeats) }) // unlike checkpoints and offset syncs, heartbeats can be read in any order
 		c.readCheckpoints(ctx, f)
 		c.readWorker(ctx, f)
@@ -235,7 +236,7 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 		f.LastHeartbeat = beside.LastHeartbeat
 	})
 	// List the source groups after reading the checkpoints, so that every checkpointed group is included. Their offsets are read later.
-	var sources sync.WaitGroup
+	var sources task.Group
 	sources.Go(func() {
 		c.eachCluster(func(cl *cluster) {
 			if cl.isSource && !cl.contactFailed {
@@ -245,7 +246,7 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 	})
 	c.eachFlow(flows, func(f *snapshot.Flow) {
 		beside := *f
-		var wg sync.WaitGroup
+		var wg task.Group
 		wg.Go(func() { c.findMisplacedCheckpoints(ctx, &beside) })
 		c.readSyncs(ctx, f)
 		c.readTasksOfDisabledFlow(ctx, f)
@@ -262,7 +263,7 @@ func (c *collector) progress(s string) {
 }
 
 func (c *collector) eachCluster(f func(*cluster)) {
-	var wg sync.WaitGroup
+	var wg task.Group
 	for _, cl := range c.clusters {
 		wg.Go(func() { f(cl) })
 	}
@@ -270,7 +271,7 @@ func (c *collector) eachCluster(f func(*cluster)) {
 }
 
 func (c *collector) eachFlow(flows []snapshot.Flow, f func(*snapshot.Flow)) {
-	var wg sync.WaitGroup
+	var wg task.Group
 	for i := range flows {
 		wg.Go(func() { f(&flows[i]) })
 	}

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kbin"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -156,7 +156,7 @@ func (r *commitReader) run(ctx context.Context, scans []*commitScan) {
 		return s.err != nil || s.readFrom <= s.floor || isSpent
 	}
 	for open := slices.DeleteFunc(slices.Clone(scans), isOver); len(open) > 0; open = slices.DeleteFunc(open, isOver) {
-		var workers errgroup.Group
+		var workers task.ErrGroup
 		workers.SetLimit(maxParallelScans)
 		for _, s := range open {
 			workers.Go(func() error {

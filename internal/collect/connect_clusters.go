@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // ConnectCluster is one Kafka Connect cluster, as one of its workers has described it.
@@ -107,7 +107,7 @@ func (c *ConnectClient) Survey(ctx context.Context) (survey ConnectSurvey) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	answers, errs := make([]ConnectCluster, len(c.URLs)), make([]error, len(c.URLs))
-	var asking sync.WaitGroup
+	var asking task.Group
 	for i, address := range c.URLs {
 		asking.Go(func() {
 			if answers[i], errs[i] = c.askWorker(ctx, address); errs[i] == nil {

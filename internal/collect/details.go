@@ -5,13 +5,13 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/resources"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -29,7 +29,7 @@ func (c *collector) readDetails(ctx context.Context, flows []snapshot.Flow) {
 		topics := c.topicsUsedOn(cl, flows)
 		at := leftoverSyncTopics(cl, slices.Concat(flows, c.UnselectedFlows))
 		epochs := cl.epochQueries()
-		var wg sync.WaitGroup
+		var wg task.Group
 		wg.Go(func() { cl.readBrokerConfigs(ctx) })
 		wg.Go(func() {
 			cl.readACLs(ctx, aclResources{topics, groups}.isAffectedBy)

@@ -3,10 +3,10 @@ package collect
 import (
 	"cmp"
 	"context"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // readFoundWorker reads a flow's connectors from the topics in which its discovery has found them.
@@ -16,7 +16,7 @@ func (c *collector) readFoundWorker(ctx context.Context, f *snapshot.Flow) {
 		states                                    statusRecords
 		offsets                                   map[string]sourceOffsets
 		configReason, statusReason, offsetsReason *snapshot.UnknownReason
-		wg                                        sync.WaitGroup
+		wg                                        task.Group
 	)
 	wg.Go(func() { configs, configReason = c.readConfigTopic(ctx, f, configRecords.addUnlessForeign) })
 	wg.Go(func() { states, statusReason = c.readStatusTopic(ctx, f) })

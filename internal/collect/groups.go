@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -120,7 +121,7 @@ func (c *collector) readGroups(ctx context.Context, cl *cluster, also []string) 
 		}
 	}
 	var described map[string]wire.GroupDescription
-	var wg sync.WaitGroup
+	var wg task.Group
 	wg.Go(func() { described = cl.describeGroups(ctx, refs) })
 	offsets := cl.Client.FetchCommittedOffsets(ctx, names)
 	wg.Wait()
@@ -155,7 +156,7 @@ func (cl *cluster) describeGroups(ctx context.Context, refs []wire.GroupIDAndTyp
 	const leastPart, mostParts = 500, 3
 	out := make(map[string]wire.GroupDescription, len(refs))
 	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var wg task.Group
 	for part := range slices.Chunk(refs, max(leastPart, (len(refs)+mostParts-1)/mostParts)) {
 		wg.Go(func() {
 			described := cl.Client.DescribeGroups(ctx, part)

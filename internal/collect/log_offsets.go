@@ -5,11 +5,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -93,7 +93,7 @@ func (c *collector) readLogOffsets(ctx context.Context) {
 			names := slices.Sorted(maps.Keys(cl.needed))
 			asked := cl.logOffsetQueries(names)
 			var answers []wire.ListedOffset
-			var wg sync.WaitGroup
+			var wg task.Group
 			wg.Go(func() { answers = cl.Client.ListOffsets(ctx, asked) })
 			ids := cl.topicIDs()
 			cl.readMetadata(ctx, c)

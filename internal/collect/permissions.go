@@ -5,13 +5,13 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/resources"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -53,7 +53,7 @@ func distinctNames(names []string) []string {
 func (cl *cluster) readPermissions(ctx context.Context, used usedResources) {
 	var topics, groups map[string]wire.ACLOperations
 	var hiddenIDs []string
-	var wg sync.WaitGroup
+	var wg task.Group
 	wg.Go(func() { topics, _ = cl.Client.AuthorizedTopicOperations(ctx, used.topics) })
 	if len(used.groups) > 0 {
 		wg.Go(func() { groups, _ = cl.Client.AuthorizedGroupOperations(ctx, used.groups) })

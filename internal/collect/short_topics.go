@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 )
 
@@ -22,7 +23,7 @@ func (s shortTopics) has(cl *cluster, topic string) bool {
 
 // findShortTopics asks for the lengths of the workers' topics while other facts are read, which saves round trips later.
 // It asks for all of a worker's topics at once, to leave the other requests their connections.
-func (c *collector) findShortTopics(ctx context.Context, flows []snapshot.Flow, requests *sync.WaitGroup) shortTopics {
+func (c *collector) findShortTopics(ctx context.Context, flows []snapshot.Flow, requests *task.Group) shortTopics {
 	short := shortTopics{}
 	for i := range flows {
 		if !c.readsWorkerTopics(&flows[i]) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -43,7 +44,7 @@ func (w *storedWorkers) searchCluster(ctx context.Context, cache InternalTopics,
 	configs := likeliest(slices.DeleteFunc(configStorage.among(topics), func(t topiccache.Topic) bool {
 		return len(t.LeaderEpochs) != 1 || len(statusStorage.inFamily(t.Name, statuses)) == 0
 	}))
-	var wg sync.WaitGroup
+	var wg task.Group
 	for _, config := range configs {
 		wg.Go(func() {
 			family := compactedAmong(ctx, slices.Concat([]topiccache.Topic{config},

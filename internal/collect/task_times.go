@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 )
 
@@ -47,7 +47,7 @@ func (c *collector) readStatusCandidates(ctx context.Context, f *snapshot.Flow) 
 	}
 	topics = compactedAmong(ctx, likeliest(topics))
 	names, all := f.NamesOfConnectors(), make([]statusRecords, len(topics))
-	var wg sync.WaitGroup
+	var wg task.Group
 	for i, t := range topics {
 		wg.Go(func() {
 			states := statusRecords{}

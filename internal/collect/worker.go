@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // readWorker reads the flow's effective connector configuration, assigned groups, task states and source offsets, from the Connect REST API
@@ -33,7 +33,7 @@ func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
 		return
 	}
 	configs, status, positions := *f, *f, *f // each goroutine writes to its own copy
-	var wg sync.WaitGroup
+	var wg task.Group
 	wg.Go(func() { c.readConfigs(ctx, &configs) })
 	wg.Go(func() { c.readStatus(ctx, &status) })
 	wg.Go(func() { c.readSourceOffsets(ctx, &positions) })

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -31,7 +32,7 @@ func newWorkerSearch(ctx context.Context, p ClusterPair, src, dst topicIndex) wo
 		if !p.FindsConnectWorker {
 			return workers
 		}
-		var wg sync.WaitGroup
+		var wg task.Group
 		wg.Go(func() { workers.searchCluster(ctx, p.InternalTopics, describedTopics(p.Target, dst.metadata), false) })
 		if src.metadata.ClusterID != dst.metadata.ClusterID {
 			wg.Go(func() { workers.searchCluster(ctx, p.InternalTopics, describedTopics(p.Source, src.metadata), true) })

@@ -1,6 +1,10 @@
 package input
 
-import "context"
+import (
+	"context"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
+)
 
 // RunOrAbandon calls work, which cannot be cancelled, but returns early if ctx is cancelled. work then keeps running in the background,
 // so it must have no effect outside the process.
@@ -8,15 +12,11 @@ func RunOrAbandon(ctx context.Context, work func()) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		work()
-	}()
+	running := task.Run(work)
 	select {
-	case <-done:
-		return ctx.Err()
+	case <-running.Done():
+		running.Wait()
 	case <-ctx.Done():
-		return ctx.Err()
 	}
+	return ctx.Err()
 }

@@ -5,9 +5,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"sync"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
@@ -15,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // KubernetesEvidence holds the resource status, pod state and logs of MirrorMaker 2's workers, as read from Kubernetes
@@ -30,7 +28,7 @@ func ReadKubernetesEvidence(ctx context.Context, resources []*kube.Resource) Kub
 	e := KubernetesEvidence{pods: map[string][]snapshot.Pod{}}
 	for _, r := range resources {
 		var status assemble.LabeledFile
-		var reading sync.WaitGroup
+		var reading task.Group
 		reading.Go(func() { status = readResourceStatus(ctx, r) })
 		pods, err := r.Pods(ctx)
 		podLogs := readLogs(ctx, r, pods)
@@ -79,7 +77,7 @@ const maxParallelLogs = 4
 func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod) []assemble.LabeledFile {
 	list := lists.FlatMap(pods, kube.Pod.Logs)
 	files := make([]assemble.LabeledFile, len(list))
-	var readers errgroup.Group
+	var readers task.ErrGroup
 	readers.SetLimit(maxParallelLogs)
 	for i, l := range list {
 		readers.Go(func() error {
@@ -94,7 +92,7 @@ func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod) []assemble
 func readLog(ctx context.Context, r *kube.Resource, l kube.Log) assemble.LabeledFile {
 	text, written := io.Pipe()
 	defer text.Close()
-	go func() { written.CloseWithError(r.CopyLog(ctx, l, written)) }()
+	task.Detach(func() { written.CloseWithError(r.CopyLog(ctx, l, written)) }, func(bug *task.Panic) { written.CloseWithError(bug) })
 	summary, err := logs.ReadLog(l.String(), text)
 	unusable, isUnusable := errors.AsType[*logs.Error](err)
 	switch {

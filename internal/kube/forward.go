@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // forward is one kubectl port-forward process.
@@ -35,7 +36,7 @@ func (c Client) startForward(ctx context.Context, to Destination, port string) *
 	starting := time.AfterFunc(c.timeout(), stop)
 
 	stdout, written := io.Pipe()
-	go func() {
+	task.Detach(func() {
 		for lines := bufio.NewScanner(stdout); lines.Scan(); {
 			if m := forwardingLine.FindStringSubmatch(lines.Text()); m != nil && starting.Stop() {
 				f.localAddr = m[1]
@@ -44,9 +45,8 @@ func (c Client) startForward(ctx context.Context, to Destination, port string) *
 			}
 		}
 		_, _ = io.Copy(io.Discard, stdout) // kubectl prints a line for each connection, and would block on a full pipe
-	}()
-	go func() {
-		defer close(f.ended)
+	}, func(*task.Panic) { stop() })
+	run := func() {
 		defer stop()
 		defer written.Close()
 		var stderr tailBuffer
@@ -64,8 +64,14 @@ func (c Client) startForward(ctx context.Context, to Destination, port string) *
 				failure.Fix = "check that the brokers' pods are running: " + c.CommandLine("get", "pods")
 			}
 		}
+	}
+	task.Detach(func() {
+		if bug := task.Catch(run); bug != nil {
+			f.err = bug
+		}
 		f.endedAt = time.Now()
-	}()
+		close(f.ended)
+	}, task.Ignore)
 	return f
 }
 

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/segmentio/kafka-go/sasl"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 const (
@@ -99,13 +101,14 @@ func (r *Renewer) startCheckIfDue() context.Context {
 	}
 	check, done := context.WithTimeout(context.Background(), maxCheckWait)
 	r.check = check
-	go func(old *generation) {
+	old := r.newest
+	finish := func(next *generation, err error) {
 		defer done()
-		next, err := r.reparseIfChanged(old)
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.newest, r.parseErr, r.check, r.checkedAt = next, err, nil, time.Now()
-	}(r.newest)
+	}
+	task.Detach(func() { finish(r.reparseIfChanged(old)) }, func(bug *task.Panic) { finish(old, bug) })
 	return check
 }
 
@@ -172,7 +175,7 @@ func (r *Renewer) startLogin(ctx context.Context, g *generation) (sasl.StateMach
 		r.lastGood = g
 	case err == nil && r.lastGood.number < g.number:
 		if old, ok := r.lastGood.SASL.(interface{ retire() }); ok {
-			go old.retire()
+			task.Detach(old.retire, task.Ignore)
 		}
 		r.lastGood = g
 	}

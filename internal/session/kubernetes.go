@@ -6,13 +6,13 @@ import (
 	"errors"
 	"net"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -56,7 +56,7 @@ func (o *Config) useKubernetes(ctx context.Context, s *Session, inputs *input.Lo
 
 // checkClusterSecrets reads the Secrets of the clusters concurrently, and returns the first failure of each cluster.
 func (o *Config) checkClusterSecrets(inputs *input.LoadedFiles, aliases []string) map[string]error {
-	var reading sync.WaitGroup
+	var reading task.Group
 	failures := make([][]error, len(aliases))
 	for i, alias := range aliases {
 		references := inputs.SecretReferences(alias)
@@ -149,10 +149,8 @@ func (s *Session) startReadingEvidence(ctx context.Context) func() input.Kuberne
 	if s.kubernetes == nil || !s.ReadPodLogs {
 		return func() input.KubernetesEvidence { return input.KubernetesEvidence{} }
 	}
-	read := make(chan input.KubernetesEvidence, 1)
 	resources := s.diagnosedResources()
-	go func() { read <- input.ReadKubernetesEvidence(ctx, resources) }()
-	return func() input.KubernetesEvidence { return <-read }
+	return task.Start(func() input.KubernetesEvidence { return input.ReadKubernetesEvidence(ctx, resources) }).Wait
 }
 
 func (k *kubernetesAccess) close() {

@@ -5,7 +5,6 @@ import (
 	"net"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -13,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // listedClusterTimeout bounds the wait for a cluster that no flow uses.
@@ -39,7 +39,7 @@ func (s *Session) addListedClusters(ctx context.Context, snap *snapshot.Snapshot
 	if !slices.ContainsFunc(flow.NewModel(snap).Flows, activity.MayHaveFailedToStart) {
 		return
 	}
-	var tries sync.WaitGroup
+	var tries task.Group
 	for i, c := range snap.ListedClusters {
 		if isUntried(c) {
 			tries.Go(func() { snap.ListedClusters[i].IsSilent = s.isSilent(ctx, c.Bootstrap) })

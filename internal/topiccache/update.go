@@ -6,10 +6,10 @@ import (
 	"iter"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -79,7 +79,7 @@ func (c *cachedTopic) update(ctx context.Context, t Topic, from Offsets, fn func
 const maxParallelChecks = 8
 
 func (c *cachedTopic) discardChanged(ctx context.Context, t Topic) error {
-	var checks errgroup.Group
+	var checks task.ErrGroup
 	checks.SetLimit(maxParallelChecks)
 	now := c.cache.now()
 	for id := range t.LeaderEpochs {

@@ -13,7 +13,7 @@ const batchedOffsetQueries = 2 * maxPartitionsPerListOffsets
 type pageCall struct {
 	query    PageQuery
 	callback func(*PageRecord) error
-	result   chan PageResult
+	reply[PageResult]
 }
 
 // FetchPage fetches once from a partition; the records of that fetch are a page. Concurrent calls with the same ctx value share Fetch
@@ -31,7 +31,7 @@ func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord
 	if q.MaxBytes < 1 {
 		q.MaxBytes = defaultPage
 	}
-	call := pageCall{q, fn, make(chan PageResult, 1)}
+	call := pageCall{q, fn, newReply[PageResult]()}
 	key := queueKey{ctx, c.cachedLeader(kafka.TopicPartition{Topic: q.Topic, Partition: q.Partition})}
 	c.pageCalls.add(key, call, c.lingerTime(), int(q.MaxBytes), maxFetchBytes, func(calls []pageCall, release func()) {
 		queries := make([]PageQuery, len(calls))
@@ -43,7 +43,7 @@ func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord
 		r.onAttemptEnded = release
 		r.run(ctx)
 	})
-	return <-call.result
+	return call.await()
 }
 
 // lingerTime returns how long a call waits for other calls that can share its request, like a producer's linger.ms. It
@@ -65,7 +65,7 @@ func (c *Client) cachedLeader(tp kafka.TopicPartition) int32 {
 
 type offsetsCall struct {
 	queries []ListOffsetsQuery
-	result  chan []ListedOffset
+	reply[[]ListedOffset]
 }
 
 // ListOffsetsBatched is ListOffsets for queries about one partition or topic. Concurrent calls with the same ctx value share requests.
@@ -74,7 +74,7 @@ func (c *Client) ListOffsetsBatched(ctx context.Context, queries ...ListOffsetsQ
 	if len(queries) == 0 {
 		return nil
 	}
-	call := offsetsCall{queries, make(chan []ListedOffset, 1)}
+	call := offsetsCall{queries, newReply[[]ListedOffset]()}
 	key := queueKey{ctx, c.cachedLeader(kafka.TopicPartition{Topic: queries[0].Topic, Partition: queries[0].Partition})}
 	c.offsetsCalls.add(key, call, c.lingerTime(), len(queries), batchedOffsetQueries, func(calls []offsetsCall, _ func()) {
 		all := lists.FlatMap(calls, func(x offsetsCall) []ListOffsetsQuery { return x.queries })
@@ -85,5 +85,5 @@ func (c *Client) ListOffsetsBatched(ctx context.Context, queries ...ListOffsetsQ
 			results = results[n:]
 		}
 	})
-	return <-call.result
+	return call.await()
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // maxBatchesInFlight limits the concurrent requests of one batcher to one broker. Each needs a connection of its own.
@@ -11,7 +13,7 @@ const maxBatchesInFlight = 8
 
 // batcher combines concurrent calls into few requests, so that goroutines that each work on one partition share their round trips. The
 // zero value is ready to use.
-type batcher[T any] struct {
+type batcher[T batchedCall] struct {
 	mu     sync.Mutex
 	queues map[queueKey]*callQueue[T]
 }
@@ -22,22 +24,50 @@ type queueKey struct {
 	broker int32
 }
 
-type callQueue[T any] struct {
+type callQueue[T batchedCall] struct {
 	batches     []*callBatch[T] // not sent yet; only the last one accepts calls
 	inFlight    int
 	isLingering bool
 	linger      time.Duration
 }
 
-type callBatch[T any] struct {
+type callBatch[T batchedCall] struct {
 	calls []T
 	size  int
 	send  batchSender[T]
 }
 
+func (b *callBatch[T]) fail(p *task.Panic) {
+	for _, call := range b.calls {
+		call.fail(p)
+	}
+}
+
 // batchSender performs a batch of calls and wakes their callers. It calls release when its first attempt has ended, so that retries for
 // some partitions do not hold up requests for others.
 type batchSender[T any] func(calls []T, release func())
+
+type batchedCall interface{ fail(*task.Panic) }
+
+// reply carries the result of a call from the goroutine that sends its batch.
+type reply[R any] struct {
+	result chan R
+	failed chan *task.Panic
+}
+
+func newReply[R any]() reply[R] { return reply[R]{make(chan R, 1), make(chan *task.Panic, 1)} }
+
+func (r reply[R]) fail(p *task.Panic) { r.failed <- p }
+
+// await returns the result, or repeats the sender's panic in the caller's goroutine.
+func (r reply[R]) await() R {
+	select {
+	case result := <-r.result:
+		return result
+	case p := <-r.failed:
+		panic(p)
+	}
+}
 
 // add queues a call. Calls whose sizes add up to at most limit are passed to send together; the first waits up to linger for
 // the others.
@@ -89,10 +119,10 @@ func (b *batcher[T]) dispatch(key queueKey, q *callQueue[T]) {
 			q.inFlight--
 			b.dispatch(key, q)
 		})
-		go func() {
+		task.Detach(func() {
 			defer release()
 			next.send(next.calls, release)
-		}()
+		}, next.fail)
 	}
 	if q.inFlight == 0 && len(q.batches) == 0 && !q.isLingering {
 		delete(b.queues, key)

@@ -22,6 +22,8 @@ import (
 
 	kafkago "github.com/segmentio/kafka-go"
 	"github.com/segmentio/kafka-go/sasl"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 type Config struct {
@@ -92,7 +94,7 @@ type Client struct {
 
 	backgroundCtx    context.Context // cancelled by Close
 	cancelBackground context.CancelFunc
-	background       sync.WaitGroup
+	background       task.Group
 	waits            waitClock
 	heldBack         waitClock // waits for the pacer or for a place among the remote reads
 	pacer            *Pacer

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // Values of InitialConnectionError.Code. They are also the codes under which mm2doctor reports these errors to the user.
@@ -167,7 +168,7 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 		err error
 	}
 	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var wg task.Group
 	var bad []failure
 	dctx, cancel := context.WithTimeout(ctx, min(c.timeout, 5*time.Second))
 	defer cancel()
@@ -175,9 +176,7 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 		if n.addr == home {
 			continue
 		}
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			conn, err := c.dial(dctx, "tcp", n.addr)
 			if err == nil {
 				conn.Close()
@@ -186,7 +185,7 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 			mu.Lock()
 			bad = append(bad, failure{n, err})
 			mu.Unlock()
-		}()
+		})
 	}
 	other := c.findOtherCluster(dctx, nodes)
 	wg.Wait()

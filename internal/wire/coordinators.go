@@ -8,9 +8,9 @@ import (
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 const (
@@ -223,7 +223,7 @@ func (c *Client) findCoordinators(ctx context.Context, n node, groups []string, 
 }
 
 func forEachParallel[K any](keys []K, f func(K) error) error {
-	var workers errgroup.Group
+	var workers task.ErrGroup
 	workers.SetLimit(maxParallel)
 	for _, k := range keys {
 		workers.Go(func() error { return f(k) })

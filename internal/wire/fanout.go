@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 const (
@@ -187,7 +188,7 @@ func fanOutOnce[K comparable](ctx context.Context, c *Client, keys []K, chunk, t
 			mu.Unlock()
 		}
 	}
-	var wg sync.WaitGroup
+	var wg task.Group
 	for id := range parts {
 		if len(parts) == 1 { // usual for offset commits; a goroutine would only add overhead
 			askBroker(id)

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // ListedGroup is one group in a ListGroups response. State is empty before Kafka 2.6, Type before 3.8.
@@ -50,7 +51,7 @@ func (c *Client) ListGroups(ctx context.Context) (ListedGroups, error) {
 	ahead := c.knownNodes()
 	for try := 0; ; try, ahead = try+1, nil {
 		var errs map[int32]error
-		var asked sync.WaitGroup
+		var asked task.Group
 		call := c.newCoordinatorProbe()
 		asked.Go(func() { errs = c.listGroupsOnBrokers(ctx, ahead, found, call) })
 		md, err := c.Metadata(ctx, []string{offsetsTopic})
@@ -141,7 +142,7 @@ func (c *Client) listGroupsOnBrokers(ctx context.Context, brokers []node, found 
 	errs := map[int32]error{}
 	seen := map[string]bool{}
 	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var wg task.Group
 	for _, n := range brokers {
 		wg.Go(func() { c.probeCoordinator(ctx, n, call) })
 		wg.Go(func() {

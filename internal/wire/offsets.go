@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // CommittedOffset is a group's committed offset for one partition. Offset may be negative: brokers accept and store -1. Epoch is the leader
@@ -78,7 +79,7 @@ const maxConcurrentOffsetFetches = warmConnections - 2
 func (c *Client) fetchOffsetsParallel(ctx context.Context, n node, part []string, keep func(node, groupOffsets) error) map[string]error {
 	bad := map[string]error{}
 	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var wg task.Group
 	for batch := range slices.Chunk(part, groupsPerRequest) {
 		wg.Go(func() {
 			failed := c.fetchOffsetsBatch(ctx, n, batch, keep)

@@ -5,14 +5,16 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 type fetchCall struct {
-	kind   fetchKind
-	from   int64
-	broker node
-	buf    []byte
-	done   chan struct{} // prefetch only: closed when the response has arrived
+	kind     fetchKind
+	from     int64
+	broker   node
+	buf      []byte
+	fetching *task.Future[struct{}] // prefetch only
 
 	partitionData
 	waited  time.Duration // for the pacer
@@ -54,12 +56,9 @@ func (r *partitionRead) prefetch(ctx context.Context, before *fetchCall, buf []b
 		return
 	}
 	const head = 1 << 10 // upper bound for the non-record bytes of a response
-	a := &fetchCall{kind: internalFetch, from: next, broker: before.broker, buf: slices.Grow(buf[:0], len(before.records)+head), done: make(chan struct{})}
+	a := &fetchCall{kind: internalFetch, from: next, broker: before.broker, buf: slices.Grow(buf[:0], len(before.records)+head)}
 	r.pending = a
-	go func() {
-		defer close(a.done)
-		r.doFetch(ctx, a)
-	}()
+	a.fetching = task.Run(func() { r.doFetch(ctx, a) })
 }
 
 func (r *partitionRead) takePrefetched(leader node) *fetchCall {
@@ -71,6 +70,6 @@ func (r *partitionRead) takePrefetched(leader node) *fetchCall {
 	if coming == nil || coming.from != r.stats.NextOffset || coming.broker != leader {
 		return nil
 	}
-	<-coming.done
+	coming.fetching.Wait()
 	return coming
 }

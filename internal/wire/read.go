@@ -217,7 +217,7 @@ func (r *partitionRead) fetch(ctx context.Context, n node) *fetchCall {
 		r.doFetch(ctx, a)
 	}
 	spare := r.buf
-	if r.buf = a.buf; a.done == nil {
+	if r.buf = a.buf; a.fetching == nil {
 		spare = nil // this buffer still holds the response to be decoded, so the prefetch needs another
 	}
 	if a.err == nil && r.prefetches {

@@ -6,9 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 type PartitionReadResult struct {
@@ -62,7 +61,7 @@ func (c *Client) ReadPartitionsFrom(ctx context.Context, topic string, partition
 	if len(partitions) == 1 {
 		one = fn
 	}
-	var readers errgroup.Group
+	var readers task.ErrGroup
 	readers.SetLimit(maxParallelPartitions)
 	for i := range out {
 		l := &out[i]
@@ -117,7 +116,7 @@ func (c *Client) fetchFirst(ctx context.Context, topic string, partitions []int3
 	}, 0)
 	out := map[int32]partitionData{}
 	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var wg task.Group
 	for id, part := range parts {
 		n, ok := c.nodeOf(id)
 		if !ok {

@@ -4,9 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // OtherClusterError means that a connection leads to another cluster than the client's first connection did.
@@ -110,7 +111,7 @@ func (c *Client) findOtherCluster(ctx context.Context, brokers []node) *OtherClu
 		return nil
 	}
 	errs := make([]error, len(brokers))
-	var wg sync.WaitGroup
+	var wg task.Group
 	for i, n := range brokers {
 		wg.Go(func() { _, errs[i] = c.request(ctx, n, metadataWithoutTopics()) })
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // silenceWatch finds out, once, whether a cluster sends nothing at all, as behind a load balancer without backends. A
@@ -47,7 +49,7 @@ func (c *Client) isSilent(ctx context.Context) bool {
 		return false
 	}
 	var silent atomic.Int64
-	var wg sync.WaitGroup
+	var wg task.Group
 	for _, addr := range c.cfg.Bootstrap {
 		wg.Go(func() {
 			if c.sendsNothing(ctx, addr, c.cfg.SilenceLimit-headStart) {

@@ -4,9 +4,12 @@ import (
 	"context"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	kafkago "github.com/segmentio/kafka-go"
 	"github.com/segmentio/kafka-go/protocol"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // warmConnections is how many connections Client opens in advance, so that concurrent requests need not wait for TCP, TLS and SASL setup.
@@ -41,15 +44,20 @@ func (c *Client) openSpareConnections(addr string) {
 		spare = warmIAMConnections
 	}
 	c.goBackground(func(ctx context.Context) {
-		var connecting, attempts sync.WaitGroup
-		connecting.Add(spare)
+		var attempts task.Group
+		var settled atomic.Int32
+		allSettled := make(chan struct{})
 		for range spare {
 			attempts.Go(func() {
-				settle := sync.OnceFunc(connecting.Done)
+				settle := sync.OnceFunc(func() {
+					if int(settled.Add(1)) == spare {
+						close(allSettled)
+					}
+				})
 				defer settle()
 				hold := func() {
 					settle()
-					connecting.Wait()
+					<-allSettled
 				}
 				_, _ = c.transport.RoundTrip(ctx, kafkago.TCP(addr), noopMessage{onConnected: hold})
 			})
@@ -65,6 +73,6 @@ func (c *Client) goBackground(f func(context.Context)) {
 		return
 	}
 	c.background.Go(func() {
-		f(c.backgroundCtx)
+		task.Catch(func() { f(c.backgroundCtx) }) // it only saves time, and a later request does the same work again
 	})
 }

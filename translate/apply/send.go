@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -48,7 +49,7 @@ func (e *engine) sendRequests(ctx context.Context, js []*groupJob) []*groupJob {
 			e.sendRequest(context.WithoutCancel(ctx), j)
 		}
 	}
-	var helpers sync.WaitGroup
+	var helpers task.Group
 	for range e.opts.parallelism(len(e.jobs)) - 1 {
 		helpers.Go(work)
 	}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // watchInterval is the time between the reads during the quiet period. One at each end is not enough: MirrorMaker 2 replaces the
@@ -24,7 +24,7 @@ func (e *engine) watch(ctx context.Context, js []*groupJob, firstRead time.Time)
 	e.opts.Progress(fmt.Sprintf("watching %s on %s for %s for other commits",
 		finding.CountWithNoun(len(js), "group"), e.plan.To.Alias, e.opts.IdleCheckDuration))
 
-	var reader sync.WaitGroup
+	var reader task.Group
 	defer reader.Wait()
 	watching, stop := context.WithCancel(ctx)
 	defer stop()

@@ -2,9 +2,10 @@ package compare
 
 import (
 	"context"
-	"sync"
 
 	"golang.org/x/sync/semaphore"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // capacity hands out shares of a limited resource, such as memory, first come, first served.
@@ -29,7 +30,7 @@ func (c *capacity) acquire(share int64) (release func()) {
 
 // inParallel calls do for each item, as many at once as their shares of the limit allow.
 func inParallel[T any](limit *capacity, items []T, share func(T) int64, do func(T)) {
-	var all sync.WaitGroup
+	var all task.Group
 	for _, item := range items {
 		release := limit.acquire(share(item))
 		all.Go(func() {

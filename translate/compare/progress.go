@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/progress"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 func (s *sharedState) showProgress(topics []*topic) (stop func()) {
@@ -11,7 +12,7 @@ func (s *sharedState) showProgress(topics []*topic) (stop func()) {
 		return func() {}
 	}
 	done, begun := make(chan struct{}), time.Now()
-	go func() {
+	showing := task.Run(func() {
 		for tick := time.Tick(time.Second); ; {
 			select {
 			case <-done:
@@ -20,8 +21,11 @@ func (s *sharedState) showProgress(topics []*topic) (stop func()) {
 				s.Progress(describeProgress(topics, time.Since(begun)))
 			}
 		}
-	}()
-	return func() { done <- struct{}{} }
+	})
+	return func() {
+		close(done)
+		showing.Wait()
+	}
 }
 
 // describeProgress returns the progress line, based on the number of source offsets read. Its estimate excludes the

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -20,10 +21,10 @@ type stream struct {
 	next   int64 // first offset of the next page to add
 	err    error
 
-	*workspace                    // nil until the first page is added, and after releaseBuffers
-	buffer       *[]search.Record // receives the next page
-	ahead        []record         // fetched but not yet compared; backed by store
-	pendingFetch chan page        // nil unless a fetch into buffer has been started
+	*workspace                      // nil until the first page is added, and after releaseBuffers
+	buffer       *[]search.Record   // receives the next page
+	ahead        []record           // fetched but not yet compared; backed by store
+	pendingFetch *task.Future[page] // nil unless a fetch into buffer has been started
 	allowance    *pageAllowance
 	readOffsets  *atomic.Int64 // for the progress line; may be nil
 	onPage       func(page)    // is called for each page that was added; may be nil
@@ -92,7 +93,7 @@ func (s *stream) startsAtRetention() bool { return s.Start > 0 && !s.skipsStart(
 func (s *stream) peek(ctx context.Context, n int) []record {
 	for len(s.ahead) < n && !s.isExhausted() {
 		s.prefetch(ctx)
-		p := <-s.pendingFetch
+		p := s.pendingFetch.Wait()
 		s.pendingFetch = nil
 		s.add(p)
 		s.allowance.growFor(p)
@@ -110,15 +111,14 @@ func (s *stream) prefetch(ctx context.Context) {
 		s.buffer = s.allowance.takeBuffer()
 	}
 	*s.buffer = s.allowance.buffer(*s.buffer, s.unreadOffsets())
-	pendingFetch, from, to, buffer := make(chan page, 1), s.next, s.end(), *s.buffer
-	s.pendingFetch = pendingFetch
-	go func() { pendingFetch <- s.page(ctx, from, to, s.fetchBytes(to-from), true, buffer) }()
+	from, to, buffer := s.next, s.end(), *s.buffer
+	s.pendingFetch = task.Start(func() page { return s.page(ctx, from, to, s.fetchBytes(to-from), true, buffer) })
 }
 
-// awaitPage waits until the fetch that prefetch started has finished. The page stays in the channel, for peek to add.
+// awaitPage waits until the fetch that prefetch started has finished. The page stays there, for peek to add.
 func (s *stream) awaitPage() {
 	if s.pendingFetch != nil {
-		s.pendingFetch <- <-s.pendingFetch
+		s.pendingFetch.Wait()
 	}
 }
 

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
@@ -145,7 +145,7 @@ func (c *cluster) endsOfExisting(ctx context.Context, topics []string) (map[stri
 func (c *cluster) observe(ctx context.Context, groups, topics []string, previous time.Time) (a clusterActivity, err error) {
 	c.client.RecoverFromBrokerFailures(previous)
 	var groupErr error
-	var wg sync.WaitGroup
+	var wg task.Group
 	wg.Go(func() { a.groups, groupErr = c.groups(ctx, groups) })
 	a.ends, a.withTransaction, err = c.logEnds(ctx, topics)
 	wg.Wait()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -21,7 +22,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 
 	comparing, stop := context.WithCancel(waiting)
 	defer stop()
-	compared := make(chan *history.Comparison, 1)
+	var compared *task.Future[*history.Comparison]
 	wantsComparison := r.move.Comparison == nil && !r.isSourceLost() && !r.NoComparison
 	if wantsComparison {
 		var previous []history.TopicMove
@@ -29,7 +30,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 			previous = append(previous, history.PausedTopics(r.previous.Topics)...)
 		}
 		topics := r.comparableTopics(previous)
-		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, topics, previous) }()
+		compared = task.Start(func() *history.Comparison { return comparePausedLogs(comparing, r.from, r.to, topics, previous) })
 	}
 
 	if !r.move.IsProducersOnly() && !r.move.EndsDrill() {
@@ -40,7 +41,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	}
 	if wantsComparison {
 		r.Session.Progress("comparing the records of both clusters")
-		c := <-compared
+		c := compared.Wait()
 		if waiting.Err() != nil {
 			return problem.Wrap(problem.Incomplete, context.Cause(waiting))
 		}

@@ -5,11 +5,11 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -36,7 +36,7 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 	}
 
 	var fromErr, toErr error
-	var wg sync.WaitGroup
+	var wg task.Group
 	wg.Go(func() { o.from, fromErr = r.observeSource(ctx, groups, from, previous) })
 	o.to, toErr = r.to.observe(ctx, groups, to, previous)
 	wg.Wait()

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -124,7 +125,7 @@ func (r *route) lookAtClusters(ctx context.Context, seen sightings, groups []str
 func (r *route) lookOnce(ctx context.Context, seen sightings, groups []string) readErrors {
 	errs := readErrors{}
 	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var wg task.Group
 	for alias, s := range seen {
 		if !r.isConnectedTo(alias) {
 			continue

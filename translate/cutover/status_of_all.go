@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -24,7 +24,7 @@ func readStatusOfAll(ctx context.Context, q Request, model *flow.Model) (*Status
 		return f.Source < f.Target || !slices.Contains(flows, f.ReverseFlow())
 	})
 	statuses, errs := make([]*Status, len(flows)), make([]error, len(flows))
-	var reads sync.WaitGroup // each waits for the groups' next commits
+	var reads task.Group // each waits for the groups' next commits
 	for i, f := range flows {
 		own := q
 		own.Session, own.Planning.Flow = q.Session.Fork(), f.Name()

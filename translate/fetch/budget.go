@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -80,17 +81,19 @@ func (b *budgetTracker) timeLeft(parts time.Duration) time.Duration {
 // withTimeLimit returns a context that is canceled when the budget's time runs out, which aborts hanging requests.
 func (b *budgetTracker) withTimeLimit(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	go b.afterPartOfTime(ctx, 1, func() {
+	expire := func() {
 		b.timedOut.Store(true)
 		cancel(errBudgetTimeout)
-	})
+	}
+	task.Detach(func() { b.afterPartOfTime(ctx, 1, expire) }, func(*task.Panic) { expire() })
 	return ctx, func() { cancel(nil) }
 }
 
 // withHalfTime returns a context that is canceled when half of the budget's time has passed.
 func (b *budgetTracker) withHalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	go b.afterPartOfTime(ctx, 2, func() { cancel(errHalfTime) })
+	expire := func() { cancel(errHalfTime) }
+	task.Detach(func() { b.afterPartOfTime(ctx, 2, expire) }, func(*task.Panic) { expire() })
 	return ctx, func() { cancel(nil) }
 }
 

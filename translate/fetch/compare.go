@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/progress"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -335,11 +336,11 @@ func (l *locator) handleReadError(p *partitionPair, err error, at []int) {
 }
 
 // failOnPanic must be deferred. After a panic, it marks the offsets with the indexes in begun as failed, and empties
-// pending so that none is retried. Otherwise a panic in one search's goroutine would kill the process, and the results
+// pending so that none is retried. Otherwise a panic in one search's goroutine would end the command, and the results
 // of the other partitions would be lost.
 func (l *locator) failOnPanic(p *partitionPair, pending *[]int, begun []int) {
-	if fault := recover(); fault != nil {
-		l.markFailed(p, begun, fmt.Errorf("internal error in mm2doctor (%v), not a problem with your clusters; please report this message", fault))
+	if bug := task.PanicOf(recover()); bug != nil {
+		l.markFailed(p, begun, fmt.Errorf("%w; please report this message", bug))
 		*pending = nil
 	}
 }

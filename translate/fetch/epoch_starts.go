@@ -3,8 +3,8 @@ package fetch
 import (
 	"context"
 	"slices"
-	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -20,7 +20,7 @@ func (l *locator) readEpochStarts(ctx context.Context, pairs []*partitionPair) {
 	}
 	for alias, pairs := range byCluster {
 		var onSource, onTarget []wire.ListedOffset
-		var requests sync.WaitGroup
+		var requests task.Group
 		requests.Go(func() {
 			onSource = l.firstRecords(ctx, pairs, func(p *partitionPair) planner.ClusterPartition { return p.from })
 		})

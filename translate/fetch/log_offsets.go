@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -43,7 +44,7 @@ func (l *locator) readLogOffsets(ctx context.Context, ps []*partitionPair) {
 func (l *locator) logOffsetsByPartition(ctx context.Context, by map[string][]planner.ClusterPartition) map[planner.ClusterPartition]logOffsets {
 	out := map[planner.ClusterPartition]logOffsets{}
 	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var wg task.Group
 	for alias, places := range by {
 		slices.SortFunc(places, comparePartitions)
 		places = slices.Compact(places)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -12,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -44,7 +44,7 @@ type syncTopic struct {
 // readSyncs reads each offset-syncs topic once and keeps only the syncs near the offsets being translated.
 func (l *locator) readSyncs(ctx context.Context) {
 	topics := l.syncTopicsToRead()
-	var wg sync.WaitGroup
+	var wg task.Group
 	for _, t := range topics {
 		wg.Go(func() { l.readTopic(ctx, t) })
 	}

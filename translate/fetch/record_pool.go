@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 const (
@@ -64,7 +66,7 @@ func (p *recordPool) run(n, limit int, awaitTurn func(), search func(i int, memo
 		memory *lease
 	}
 	jobs := make(chan job)
-	var workers sync.WaitGroup
+	var workers task.Group
 	for range min(n, limit) {
 		workers.Go(func() {
 			for j := range jobs {

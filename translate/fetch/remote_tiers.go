@@ -2,8 +2,8 @@ package fetch
 
 import (
 	"context"
-	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -14,7 +14,7 @@ func (l *locator) avoidRemoteTiers(ctx context.Context, pairs []*partitionPair) 
 	if !l.avoidsRemoteTiers() {
 		return
 	}
-	var lookups sync.WaitGroup
+	var lookups task.Group
 	for _, p := range pairs {
 		if topics := p.syncs.Topics; p.isTiered() {
 			lookups.Go(func() {

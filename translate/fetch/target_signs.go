@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -41,7 +41,7 @@ func (l *locator) findTargetSigns(ctx context.Context) {
 	defer cancel()
 
 	client := l.clusters[searches[0].to.Cluster].Client
-	var listings sync.WaitGroup
+	var listings task.Group
 	listings.Go(func() { listFirstRecords(ctx, client, searches) })
 	listings.Go(func() { listProducers(ctx, client, searches) })
 	listings.Wait()
@@ -147,7 +147,7 @@ func (l *locator) probeTargets(ctx context.Context, searches []*signSearch) {
 	for size := firstProbes; len(todo) > 0 && ctx.Err() == nil; size = laterProbes {
 		round := todo[:min(size, len(todo))]
 		todo = todo[len(round):]
-		var probes sync.WaitGroup
+		var probes task.Group
 		for _, s := range round {
 			probes.Go(func() { s.signs = s.listing.Probe(probeReader{ctx, l.fetchers[s.to.Cluster], s.partitionPair}) })
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -21,7 +22,7 @@ type replicationLoop struct {
 	status     GroupStatus // of a group that consumes one of them
 	checkedAt  time.Time
 	// next delivers the snapshot that is being taken. It is nil between two checks.
-	next chan *snapshot.Snapshot
+	next *task.Future[*snapshot.Snapshot]
 }
 
 func replicationLoopOf(view *flow.Flow, now time.Time) replicationLoop {
@@ -36,20 +37,17 @@ func replicationLoopOf(view *flow.Flow, now time.Time) replicationLoop {
 
 // recheckLoop takes its snapshot in the background, since reading two offset-syncs topics must not delay any commit.
 func (f *Follower) recheckLoop(ctx context.Context, now time.Time) {
-	select {
-	case snap := <-f.loop.next:
+	if next := f.loop.next; next != nil && next.IsDone() {
 		f.loop.next = nil
-		f.updateLoop(snap, now)
-	default:
+		f.updateLoop(next.Wait(), now)
 	}
 	isDue := f.loop.isPossible && f.loop.next == nil && now.Sub(f.loop.checkedAt) >= loopCheckEvery
 	if readFlows := f.config.ReadFlows; readFlows != nil && isDue {
-		next := make(chan *snapshot.Snapshot, 1)
-		f.loop.next, f.loop.checkedAt = next, now
-		go func() {
+		f.loop.checkedAt = now
+		f.loop.next = task.Start(func() *snapshot.Snapshot {
 			snap, _ := readFlows(ctx) // it fails only if ctx has ended
-			next <- snap
-		}()
+			return snap
+		})
 	}
 }
 

@@ -5,8 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
@@ -14,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -40,7 +39,7 @@ func AddContentSamples(ctx context.Context, s *session.Session, snap *snapshot.S
 	for i, f := range model.Flows {
 		rows := partitionsToSample(f)
 		samples := make([]snapshot.ContentSample, len(rows))
-		var reads errgroup.Group
+		var reads task.ErrGroup
 		reads.SetLimit(samplesAtOnce)
 		for n, row := range rows {
 			sync, _ := offsetbounds.ContentSampleStart(row)

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -67,16 +68,14 @@ type factsKeeper struct {
 	read     func(context.Context, statefile.Facts) statefile.Facts
 	facts    statefile.Facts
 	readAt   time.Time
-	consumed int                  // countConsumed at that time
-	next     chan statefile.Facts // nil unless they are being read
+	consumed int                           // countConsumed at that time
+	next     *task.Future[statefile.Facts] // nil unless they are being read
 }
 
 // addTo waits only for the first reading. Later ones run in the background, so that they delay no save and no commit.
 func (k *factsKeeper) addTo(ctx context.Context, s *statefile.State) {
-	select {
-	case k.facts = <-k.next:
-		k.next = nil
-	default:
+	if k.next != nil && k.next.IsDone() {
+		k.facts, k.next = k.next.Wait(), nil
 	}
 	now, consumed := time.UnixMilli(s.WrittenAt), countConsumed(s)
 	age, isOutdated := now.Sub(k.readAt), consumed != k.consumed || k.facts.Inventory == nil
@@ -84,9 +83,9 @@ func (k *factsKeeper) addTo(ctx context.Context, s *statefile.State) {
 	case k.readAt.IsZero():
 		k.facts, k.readAt, k.consumed = k.read(ctx, k.facts), now, consumed
 	case isDue && k.next == nil:
-		next, earlier := make(chan statefile.Facts, 1), k.facts
-		k.next, k.readAt, k.consumed = next, now, consumed
-		go func() { next <- k.read(ctx, earlier) }()
+		earlier := k.facts
+		k.readAt, k.consumed = now, consumed
+		k.next = task.Start(func() statefile.Facts { return k.read(ctx, earlier) })
 	}
 	s.Facts = k.facts
 }

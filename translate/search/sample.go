@@ -3,7 +3,8 @@ package search
 import (
 	"cmp"
 	"slices"
-	"sync"
+
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // sample holds records from all partitions of a topic, in the order of partitions and offsets. parts has each record's partition.
@@ -19,7 +20,7 @@ type segmentLoader func(side PartitionReader, from, to int64) (*segment, error)
 // that a distant cluster costs the round trips of one partition.
 func sampleTopic(topic []PartitionReader, read segmentLoader, width int64, centres func(int, PartitionReader) ([]int64, error)) (s sample, _ error) {
 	records, errs := make([][]Record, len(topic)), make([]error, len(topic))
-	var readers sync.WaitGroup
+	var readers task.Group
 	for p, side := range topic {
 		readers.Go(func() {
 			var at []int64

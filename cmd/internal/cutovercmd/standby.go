@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -14,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -80,7 +80,7 @@ func (o *cutoverRunOptions) askForStandby(ctx context.Context, s *session.Sessio
 			"a flow for records only, declare it as standby under purpose in .mm2doctor.yaml")
 	}
 	states := make([]string, len(standbys))
-	var probes sync.WaitGroup // a cluster that is gone may answer only with a timeout
+	var probes task.Group // a cluster that is gone may answer only with a timeout
 	for i, id := range standbys {
 		probes.Go(func() { states[i] = o.describeStandby(ctx, s, id, saved.Find(id.String())) })
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -244,14 +245,13 @@ func keepRunning(ctx context.Context, o *demoOptions, s demo.Scenario, p *demo.C
 	if o.streams.FirstWriteError() != nil {
 		return nil // nobody has learnt where the clusters are; the command's end reports the lost output
 	}
-	played := make(chan error, 1)
-	go func() {
+	playing := task.Start(func() error {
 		defer stop()
-		played <- o.simulateConsumers(ctx, p)
-	}()
+		return o.simulateConsumers(ctx, p)
+	})
 	err := p.EmitHeartbeats(ctx)
 	stop()
-	return cmp.Or(<-played, err)
+	return cmp.Or(playing.Wait(), err)
 }
 
 // executableName returns "mm2doctor" if that is on the PATH, and otherwise the path of the running binary.

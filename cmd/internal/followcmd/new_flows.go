@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -30,7 +30,7 @@ func (o *followOptions) startReportingNewFlows(
 	for _, f := range known.Flows() {
 		followed[f.Name()] = filtersOf(known, f.Name())
 	}
-	var reporting sync.WaitGroup
+	var reporting task.Group
 	reporting.Go(func() {
 		defer func() { known.Close() }()
 		for session.Sleep(ctx, roundsPerConfigurationCheck*o.Interval) == nil {

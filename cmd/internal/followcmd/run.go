@@ -22,6 +22,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
@@ -132,10 +133,14 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, f
 		return stopServing, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	var watching sync.WaitGroup
+	var watching task.Group
 	watching.Go(func() {
 		o.awaitRounds(ctx, flows)
-		if err := server.Watcher.Run(ctx); err != nil {
+		var err error
+		if bug := task.Catch(func() { err = server.Watcher.Run(ctx) }); bug != nil {
+			err = bug
+		}
+		if err != nil {
 			o.logf("the metrics lack lag and findings: %v", err)
 		}
 	})
@@ -239,7 +244,7 @@ func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows 
 		defer stop()
 	}
 	reports, errs := make([]*follow.Report, len(flows)), make([]error, len(flows))
-	var running sync.WaitGroup
+	running := task.NewServiceGroup(func() { end(nil) })
 	for i, f := range flows {
 		log := o.newEventLog(events, f.follower.Preview().Notes...)
 		log.NamesFlow = len(flows) > 1

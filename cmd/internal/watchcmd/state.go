@@ -21,6 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
@@ -66,7 +67,9 @@ func (k *stateKeeper) run(ctx context.Context, all *session.Session) {
 	sessions := operations.SessionsByFlow(all)
 	k.config.IsOneOfSeveral = len(sessions) > 1
 	k.forgetRemovedFlows(sessions)
-	var flows sync.WaitGroup
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	flows := task.NewServiceGroup(cancel)
 	for _, s := range sessions {
 		flows.Go(func() {
 			defer s.Close()

@@ -8,14 +8,13 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -119,7 +118,7 @@ func (r *Reader) read(ctx context.Context, partitions []*partition, bytes int64,
 		return
 	}
 	pool := newPool(bytes)
-	var reads errgroup.Group
+	var reads task.ErrGroup
 	reads.SetLimit(partitionsAtOnce)
 	for _, p := range partitions {
 		counter := &counter{reader: r, partition: p, pool: pool, share: max(minFetchBytes, bytes/int64(len(partitions)))}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 )
 
 // maxTraceLen is the size in bytes to which a stack trace is truncated.
@@ -58,7 +59,7 @@ func readEvents(r io.Reader, see func(*event)) (lines int64, err error) {
 	for range cap(empty) {
 		empty <- nil
 	}
-	go func() {
+	parsing := task.Run(func() {
 		defer close(full)
 		batch := <-empty
 		lines, err = eachEvent(r, func(e *event) {
@@ -68,13 +69,14 @@ func readEvents(r io.Reader, see func(*event)) (lines int64, err error) {
 			}
 		})
 		full <- batch
-	}()
+	})
 	for batch := range full {
 		for i := range batch {
 			see(&batch[i])
 		}
 		empty <- batch[:0]
 	}
+	parsing.Wait()
 	return lines, err
 }
 
