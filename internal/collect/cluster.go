@@ -22,7 +22,7 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 		unknown := cl.unreachableReason()
 		cl.out.ID, cl.out.Topics, cl.out.Groups = snapshot.UnknownFact[string](unknown), snapshot.UnknownFact[[]snapshot.Topic](unknown), snapshot.UnknownFact[[]snapshot.Group](unknown)
 	}
-	if cl.Client == nil {
+	if cl.Client.IsLost() {
 		fail(cl.ConnectFailure)
 		return
 	}
@@ -59,6 +59,11 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 			Why:     "the supported APIs do not match any known release",
 		})
 	}
+	c.explanatory(ctx, "the permissions on "+cl.Alias, cl.readClusterOperations)
+}
+
+// readClusterOperations reads what the principal may do with the cluster, which shows whether ListGroups lists every group.
+func (cl *cluster) readClusterOperations(ctx context.Context) {
 	ops, known, err := cl.Client.AuthorizedClusterOperations(ctx)
 	if known {
 		cl.clusterOperations = &ops

@@ -18,7 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// Cluster is one cluster to read. If Client is nil, ConnectFailure gives the reason.
+// Cluster is one cluster to read. If its Client is a lost one, ConnectFailure gives the reason.
 type Cluster struct {
 	Alias              string
 	Bootstrap          []string
@@ -29,6 +29,9 @@ type Cluster struct {
 	Client             *wire.Client
 	ConnectFailure     *snapshot.ConnectionFailure
 }
+
+// IsAssumedLost reports whether the operator has given the cluster up, as with --source-lost.
+func (c Cluster) IsAssumedLost() bool { return c.ConnectFailure != nil && c.ConnectFailure.Code == 0 }
 
 type Request struct {
 	Clusters        []Cluster
@@ -79,6 +82,7 @@ type collector struct {
 	byAlias     map[string]*cluster
 	clusters    []*cluster
 	shortTopics shortTopics
+	explaining  sharedTime
 	mu          sync.Mutex
 	failedReads []snapshot.UnknownReason
 }
@@ -114,7 +118,8 @@ func newCluster(c Cluster) *cluster {
 		}}
 }
 
-// TakeSnapshot takes one snapshot. It never fails: anything that could not be read is recorded as unknown.
+// TakeSnapshot takes one snapshot. It never fails: anything that could not be read is recorded as unknown. Only a bug in
+// reading metadata, groups or log offsets is passed on as a panic.
 func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	c := &collector{Request: r, byAlias: map[string]*cluster{}, failedReads: slices.Clone(r.UnknownReasons)}
 	s := &snapshot.Snapshot{
@@ -154,7 +159,9 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 			cl.out.Groups = gs
 		}
 	})
-	c.eachFlow(s.UnselectedFlows, func(f *snapshot.Flow) { c.readSyncsOfReturnedTopics(ctx, f) })
+	c.eachFlow(s.UnselectedFlows, func(f *snapshot.Flow) {
+		c.optional("the offset syncs of "+f.Name(), func() { c.readSyncsOfReturnedTopics(ctx, f) })
+	})
 	for i := range flows {
 		adoptSourceNaming(&flows[i])
 	}
@@ -166,15 +173,17 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 			reader := &commitReader{client: cl.Client, groups: c.replicatedGroups(cl, flows), budget: defaultCommitBudget}
 			c.addTimedGroups(cl, reader.groups)
 			reader.checkpointed = groupsCheckpointedOn(cl, flows, s.UnselectedFlows)
-			cl.readCommitTimes(ctx, c.InternalTopics.commits, reader)
+			c.optional("the commit times on "+cl.Alias, func() { cl.readCommitTimes(ctx, c.InternalTopics.commits, reader) })
 		})
-		c.dateJobsOnSources(ctx, flows, s.StartedAt)
+		c.optional("the commit times of jobs", func() { c.dateJobsOnSources(ctx, flows, s.StartedAt) })
 	})
 	var storage task.Group
 	isLocal := make([]map[string]bool, len(flows))
 	for i := range flows {
 		src, names := c.byAlias[flows[i].Source], c.syncedTopics(&flows[i])
-		storage.Go(func() { isLocal[i] = src.localTopics(ctx, names) })
+		storage.Go(func() {
+			c.explanatory(ctx, "the storage of topics on "+src.Alias, func(ctx context.Context) { isLocal[i] = src.localTopics(ctx, names) })
+		})
 	}
 	c.readLogOffsets(ctx)
 	storage.Wait()
@@ -183,19 +192,28 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	lateRecords := make([][]snapshot.FirstRecordTimes, len(flows))
 	for i, f := range flows {
 		backlogs[i] = c.backlogs(&f)
-		background.Go(func() { firstUnreplicated[i] = c.readFirstUnreplicated(ctx, &f, backlogs[i], s.StartedAt) })
-		background.Go(func() { lateRecords[i] = c.readLateFirstRecords(ctx, &f, isLocal[i]) })
+		background.Go(func() {
+			c.explanatory(ctx, "the age of the replication lag of "+f.Name(), func(ctx context.Context) {
+				firstUnreplicated[i] = c.readFirstUnreplicated(ctx, &f, backlogs[i], s.StartedAt)
+			})
+		})
+		background.Go(func() {
+			c.optional("the first records of "+f.Name(), func() { lateRecords[i] = c.readLateFirstRecords(ctx, &f, isLocal[i]) })
+		})
 	}
 	c.readDetails(ctx, flows)
 	background.Wait()
 	for i := range flows {
-		flows[i].FirstUnreplicated, flows[i].LateFirstRecords = firstUnreplicated[i], lateRecords[i]
-		flows[i].CheckpointsBeforeRewind = c.readCheckpointsBeforeRewind(ctx, &flows[i])
-		flows[i].OppositeCheckpoints = c.readOppositeCheckpoints(ctx, &flows[i])
-		c.readMissingTopics(ctx, &flows[i])
-		c.readNewestRecordTimes(ctx, &flows[i])
+		f := &flows[i]
+		f.FirstUnreplicated, f.LateFirstRecords = firstUnreplicated[i], lateRecords[i]
+		c.optional("the earlier checkpoints of "+f.Name(), func() {
+			f.CheckpointsBeforeRewind = c.readCheckpointsBeforeRewind(ctx, f)
+			f.OppositeCheckpoints = c.readOppositeCheckpoints(ctx, f)
+		})
+		c.explanatory(ctx, "the missing topics of "+f.Name(), func(ctx context.Context) { c.readMissingTopics(ctx, f) })
+		c.explanatory(ctx, "the newest records of "+f.Name(), func(ctx context.Context) { c.readNewestRecordTimes(ctx, f) })
 	}
-	c.readQuotas(ctx, flows, backlogs, s.StartedAt)
+	c.explanatory(ctx, "the client quotas", func(ctx context.Context) { c.readQuotas(ctx, flows, backlogs, s.StartedAt) })
 	for _, cl := range c.clusters {
 		cl.addDeletedGroups(cl.deletedGroups)
 		cl.storeTopics()
@@ -224,14 +242,22 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 			cl.out.Groups = c.readGroups(ctx, cl, names)
 		}
 	})
-	others.Go(func() { c.eachFlow(unselected, func(f *snapshot.Flow) { c.readUnselected(ctx, f) }) })
+	others.Go(func() {
+		c.eachFlow(unselected, func(f *snapshot.Flow) { c.optional("the flow "+f.Name(), func() { c.readUnselected(ctx, f) }) })
+	})
 	heartbeats := c.shareHeartbeats(ctx, flows)
 	c.eachFlow(flows, func(f *snapshot.Flow) {
 		beside := *f
 		var wg task.Group
-		wg.Go(func() { c.readHeartbeat(ctx, &beside, heartbeats) }) // unlike checkpoints and offset syncs, heartbeats can be read in any order
-		c.readCheckpoints(ctx, f)
-		c.readWorker(ctx, f)
+		wg.Go(func() { // unlike checkpoints and offset syncs, heartbeats can be read in any order
+			c.optional("the heartbeats of "+f.Name(), func() { c.readHeartbeat(ctx, &beside, heartbeats) })
+		})
+		if failure := c.optional("the checkpoints of "+f.Name(), func() { c.readCheckpoints(ctx, f) }); failure != nil {
+			f.CheckpointSummary = snapshot.UnknownFact[snapshot.CheckpointSummary](failure)
+		}
+		if failure := c.optional("the worker of "+f.Name(), func() { c.readWorker(ctx, f) }); failure != nil {
+			setWorkerUnknown(f, failure)
+		}
 		wg.Wait()
 		f.LastHeartbeat = beside.LastHeartbeat
 	})
@@ -247,9 +273,11 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 	c.eachFlow(flows, func(f *snapshot.Flow) {
 		beside := *f
 		var wg task.Group
-		wg.Go(func() { c.findMisplacedCheckpoints(ctx, &beside) })
-		c.readSyncs(ctx, f)
-		c.readTasksOfDisabledFlow(ctx, f)
+		wg.Go(func() { c.optional("checkpoints on "+f.Source, func() { c.findMisplacedCheckpoints(ctx, &beside) }) })
+		if failure := c.optional("the offset syncs of "+f.Name(), func() { c.readSyncs(ctx, f) }); failure != nil {
+			f.Syncs = snapshot.UnknownFact[snapshot.OffsetSyncSummary](failure)
+		}
+		c.optional("the tasks opposite to "+f.Name(), func() { c.readTasksOfDisabledFlow(ctx, f) })
 		wg.Wait()
 		f.MisplacedCheckpointsTopic = beside.MisplacedCheckpointsTopic
 	})

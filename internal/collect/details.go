@@ -30,17 +30,20 @@ func (c *collector) readDetails(ctx context.Context, flows []snapshot.Flow) {
 		at := leftoverSyncTopics(cl, slices.Concat(flows, c.UnselectedFlows))
 		epochs := cl.epochQueries()
 		var wg task.Group
-		wg.Go(func() { cl.readBrokerConfigs(ctx) })
-		wg.Go(func() {
+		explain := func(what string, read func(context.Context)) {
+			wg.Go(func() { c.explanatory(ctx, what+" on "+cl.Alias, read) })
+		}
+		explain("the broker settings", cl.readBrokerConfigs)
+		explain("the ACLs", func(ctx context.Context) {
 			cl.readACLs(ctx, aclResources{topics, groups}.isAffectedBy)
 			if (cl.UsesMM2Credentials || cl.out.IsReadWithoutLogin()) && !cl.out.Acls.Absent() {
 				cl.readPermissions(ctx, resourcesUsedOn(cl.Alias, flows, topics))
 			}
 		})
-		wg.Go(func() { cl.readHiddenTopics(ctx, topics) })
-		wg.Go(func() { cl.readTopicConfigs(ctx, topics, at) })
-		wg.Go(func() { cl.readEpochEnds(ctx, epochs) })
-		wg.Go(func() { cl.readLeftoverSyncTopics(ctx, at) })
+		explain("the topic settings", func(ctx context.Context) { cl.readTopicConfigs(ctx, topics, at) })
+		explain("the other offset-syncs topics", func(ctx context.Context) { cl.readLeftoverSyncTopics(ctx, at) })
+		wg.Go(func() { c.optional("the hidden topics on "+cl.Alias, func() { cl.readHiddenTopics(ctx, topics) }) })
+		wg.Go(func() { c.optional("the leader epochs on "+cl.Alias, func() { cl.readEpochEnds(ctx, epochs) }) })
 		wg.Wait()
 	})
 	for i := range flows {

@@ -146,7 +146,7 @@ func DiscoverFlowOnTarget(ctx context.Context, p ClusterPair) (_ snapshot.Flow, 
 	a, props := sources[0], readTopicNamingProperties(ctx, p, dst, sources[0])
 	src := topicIndex{topics: dst.topics} // if no topic has the source's prefix, any of them may be a replica
 	b := cmp.Or(p.TargetAlias, targetAlias(src, dst, a, props, heartbeatAliases(ctx, p, dst)), "target")
-	p.Source = nil
+	p.Source = wire.NewLostClient(a)
 	f := newWorkerSearch(ctx, p, src, dst).complete(ctx, discoveredFlow(src, dst, a, b, props))
 	return f, f.Source != f.Target
 }

@@ -44,7 +44,7 @@ func (c *collector) findShortTopics(ctx context.Context, flows []snapshot.Flow, 
 				return err == nil && logs[topic.Name].Span() <= c.workerRecordLimit()
 			}
 		}
-		requests.Go(func() { _, _ = listOffsets() })
+		requests.Go(func() { task.Catch(func() { _, _ = listOffsets() }) }) // the read that needs the answer gets the panic again
 	}
 	return short
 }

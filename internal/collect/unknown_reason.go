@@ -19,6 +19,9 @@ func unknownReason(alias, api, resource string, err error) *snapshot.UnknownReas
 		return &snapshot.UnknownReason{Code: snapshot.ReasonTimeout, Why: overdue.Error()}
 	}
 	unknown := &snapshot.UnknownReason{Code: snapshot.ReasonFailed, Cluster: alias, API: api, Why: err.Error()}
+	if errors.As(err, new(*wire.LostError)) {
+		return &snapshot.UnknownReason{Code: snapshot.ReasonAssumedLost, Cluster: alias, Why: err.Error()}
+	}
 	if resource != "" {
 		unknown.API += " " + resource
 	}
@@ -44,7 +47,7 @@ func unknownReason(alias, api, resource string, err error) *snapshot.UnknownReas
 }
 
 func (cl *cluster) unreachableReason() *snapshot.UnknownReason {
-	if c := cl.out.ConnectionFailure; c != nil && c.Code == 0 { // deliberately not contacted (--source-lost)
+	if c := cl.out.ConnectionFailure; cl.IsAssumedLost() {
 		return &snapshot.UnknownReason{Code: snapshot.ReasonAssumedLost, Cluster: cl.Alias, Why: c.Why}
 	}
 	if c := cl.out.ConnectionFailure; c != nil && c.Code == wire.ConnectTooOld {

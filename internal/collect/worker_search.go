@@ -19,7 +19,7 @@ import (
 // workerSearch decides which Connect cluster, if any, runs a flow that was discovered from two addresses. In doubt it
 // chooses none, and the report asks for --connect-url: another worker's settings would give a wrong cause.
 type workerSearch struct {
-	pair     ClusterPair // Source is nil if it is unreachable
+	pair     ClusterPair
 	src, dst topicIndex
 	ends     flowEnds
 	workers  func() *storedWorkers // reads the topics when it is first called
@@ -238,7 +238,7 @@ func (s workerSearch) lastWriteOf(ctx context.Context, f snapshot.Flow) (newest 
 		{s.pair.Target, s.dst, mm2.OffsetSyncsTopic(f.Source, f.Policy.InternalSeparator)},
 		{s.pair.Source, s.src, mm2.OffsetSyncsTopic(f.Target, f.Policy.InternalSeparator)},
 	} {
-		if at.client == nil || !at.index.topics[at.topic] {
+		if at.client.IsLost() || !at.index.topics[at.topic] {
 			continue
 		}
 		logs, err := topiccache.Topic{Client: at.client, Name: at.topic, LeaderEpochs: map[int32]int32{0: kafka.NoLeaderEpoch}}.ListOffsets(ctx)

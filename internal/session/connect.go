@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
 // fromConnect derives the flows and clusters from connector configurations, read from the Connect REST API or JSON files.
@@ -217,7 +218,8 @@ func (o *Config) openConnectorCluster(s *Session, inputs *input.LoadedFiles, ms 
 	}
 	cluster, err := o.openCluster(s, inputs, alias, addrs, mm2Client{props, writtenKey}, config)
 	if failure := malformedLoginFailure(alias, props, err); failure != nil && config == "" && o.AllowPasted {
-		return collect.Cluster{Alias: alias, Bootstrap: addrs, UsesMM2Credentials: true, ConnectFailure: failure}, nil
+		return collect.Cluster{Alias: alias, Bootstrap: addrs, UsesMM2Credentials: true,
+			Client: wire.NewLostClient(alias), ConnectFailure: failure}, nil
 	}
 	return cluster, err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
 func (o *Config) selectionFlags(inputs *input.LoadedFiles) snapshot.SelectionFlags {
@@ -116,13 +117,15 @@ func (s *Session) IncludeRenamedGroups(renamed map[string]string) {
 func (s *Session) MarkClusterLost(alias string) {
 	for i := range s.Request.Clusters {
 		c := &s.Request.Clusters[i]
-		if c.Alias == alias {
-			c.Client = nil
-			c.ConnectFailure = &snapshot.ConnectionFailure{
-				Summary: "cluster " + alias,
-				Why:     "assumed lost (--source-lost) and not contacted",
-				Advice:  "omit --source-lost when the cluster is reachable again",
-			}
+		if c.Alias != alias {
+			c.Client.KeepAsking()
+			continue
+		}
+		c.Client = wire.NewLostClient(alias)
+		c.ConnectFailure = &snapshot.ConnectionFailure{
+			Summary: "cluster " + alias,
+			Why:     "assumed lost (--source-lost) and not contacted",
+			Advice:  "omit --source-lost when the cluster is reachable again",
 		}
 	}
 }

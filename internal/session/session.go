@@ -119,7 +119,7 @@ func (s *Session) CheckReachable(ctx context.Context) error {
 	ctx, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	for _, c := range s.Request.Clusters {
-		if c.Client == nil {
+		if c.Client.IsLost() {
 			continue
 		}
 		if err := c.Client.Connect(ctx); err != nil {

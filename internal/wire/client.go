@@ -106,6 +106,8 @@ type Client struct {
 	offsetsCalls     batcher[offsetsCall]
 
 	hasCheckedBrokers atomic.Bool // see findOtherCluster
+	keepsAsking       atomic.Bool
+	isLost            bool
 
 	mu                sync.Mutex
 	closed            bool

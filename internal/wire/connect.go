@@ -50,9 +50,12 @@ func (e *InitialConnectionError) Error() string {
 func (e *InitialConnectionError) Unwrap() error { return e.Err }
 
 // Connect fetches API versions and metadata from the first reachable bootstrap address, then checks the advertised
-// addresses. The error is an *InitialConnectionError. An authentication failure is not retried at the next address.
+// addresses. The error is an *InitialConnectionError, or a *LostError. An authentication failure is not retried at the next address.
 // Connect succeeds if only some brokers are unreachable; requests to those fail individually.
 func (c *Client) Connect(ctx context.Context) error {
+	if c.isLost {
+		return &LostError{c.alias}
+	}
 	var first *InitialConnectionError
 	for _, addr := range c.cfg.Bootstrap {
 		// Divide the timeout among the addresses, so that unresponsive ones cost one timeout in total.

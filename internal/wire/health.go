@@ -91,7 +91,7 @@ func (c *Client) timeoutFor(addr string) time.Duration {
 	defer c.mu.Unlock()
 	h := c.health[addr]
 	switch {
-	case !h.timedOutAt.IsZero() && time.Since(h.timedOutAt) < c.timeout:
+	case !h.timedOutAt.IsZero() && time.Since(h.timedOutAt) < c.timeout && !c.keepsAsking.Load():
 		return 0
 	case !h.timedOutAt.IsZero(), !h.failingSince.IsZero() && time.Since(h.failingSince) > c.retryWindow:
 		return min(c.timeout, recheckTimeout)

@@ -136,6 +136,9 @@ func skipTags(r *kbin.Reader) {
 // send sends req to broker n, if the RequestGuard allows it, and returns the response body. buf is reused for the body if it is large
 // enough, and must not be used again after an error.
 func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.Response, buf []byte) ([]byte, error) {
+	if c.isLost {
+		return nil, &LostError{c.alias}
+	}
 	if err := c.checkAndRecord(n, req); err != nil {
 		return nil, err
 	}

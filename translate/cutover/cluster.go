@@ -27,7 +27,7 @@ type cluster struct {
 // openCluster returns one of a session's clusters. It sends no request.
 func openCluster(s *session.Session, alias string) (*cluster, error) {
 	for _, c := range s.Request.Clusters {
-		if c.Alias == alias && c.Client != nil {
+		if c.Alias == alias && !c.Client.IsLost() {
 			return &cluster{alias, c.Client}, nil
 		}
 	}

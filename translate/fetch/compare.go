@@ -132,7 +132,7 @@ func (l *locator) beginReading(ctx context.Context, partitions int) (context.Con
 	if l.budget == nil {
 		l.budget = l.opts.Budget.newTracker(partitions)
 		for alias, c := range l.clusters {
-			if c.Client != nil {
+			if !c.Client.IsLost() {
 				l.fetchers[alias] = &fetcher{client: c.Client, used: &usageCounters{}, budget: l.budget}
 				l.budget.watchWaitsOf(c.Client)
 				c.Client.LongestWaitWithoutProgress() // forget the stalls of earlier rounds

@@ -28,7 +28,7 @@ func failureOf(err error) *planner.ReadFailure {
 	}
 	code := wire.ErrorCodeOf(err)
 	isNotThere := code == kafka.UnknownTopicOrPartition || code == kafka.OffsetOutOfRange
-	wasNotAsked := errors.As(err, new(*lostClusterError)) || errors.Is(err, search.ErrOverBudget)
+	wasNotAsked := errors.As(err, new(*wire.LostError)) || errors.Is(err, search.ErrOverBudget)
 	if isNotThere || wasNotAsked {
 		return nil
 	}

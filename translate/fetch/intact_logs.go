@@ -29,7 +29,7 @@ func CheckLogs(ctx context.Context, c *wire.Client, logs map[planner.SeenLog]sta
 			}
 		}
 	}
-	if c == nil || len(queries) == 0 {
+	if len(queries) == 0 {
 		return intact
 	}
 	for _, answer := range c.OffsetForLeaderEpoch(ctx, queries) {
@@ -55,11 +55,7 @@ func (l *locator) readLogVersions(ctx context.Context) map[planner.ClusterPartit
 	}
 	versions := map[planner.ClusterPartition]statefile.LogVersion{}
 	for alias, names := range topics {
-		c := l.clusters[alias].Client
-		if c == nil {
-			continue
-		}
-		md, err := c.Metadata(ctx, names)
+		md, err := l.clusters[alias].Client.Metadata(ctx, names)
 		if err != nil {
 			continue // reading the log offsets reports it
 		}

@@ -152,7 +152,7 @@ func (ls *Ledgers) lend(ctx context.Context, l *locator, versionOf versionLookup
 	intact := checkLogsOf(ctx, l.clusters, earlier, versionOf)
 	var toReplace, toAmend []*partitionPair
 	for _, p := range l.pairs {
-		k, isLost := earlier[p], l.clusters[p.from.Cluster].Client == nil
+		k, isLost := earlier[p], l.clusters[p.from.Cluster].Client.IsLost()
 		targetEnd, isTargetChecked := intact[p.to.Cluster][seenLog(p.to, k.target)]
 		sourceEnd, isSourceChecked := intact[p.from.Cluster][seenLog(p.from, k.source)]
 		isChecked := isTargetChecked && isSourceChecked

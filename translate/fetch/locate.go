@@ -44,7 +44,7 @@ type Options struct {
 	ComparisonBytes *atomic.Int64
 }
 
-// Cluster is a cluster alias with its client. Client is nil if the cluster is assumed lost.
+// Cluster is a cluster alias with its client.
 type Cluster struct {
 	Alias  string
 	Client *wire.Client
@@ -108,6 +108,13 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []planner.Translatio
 	for _, c := range clusters {
 		l.clusters[c.Alias] = c
 	}
+	for i := range ps {
+		for _, alias := range []string{ps[i].From.Cluster, ps[i].To.Cluster} {
+			if _, isGiven := l.clusters[alias]; !isGiven {
+				l.clusters[alias] = Cluster{Alias: alias, Client: wire.NewLostClient(alias)}
+			}
+		}
+	}
 	l.validateEpochs(ctx)
 	l.pairs = groupByPair(l.positions)
 	return l
@@ -147,7 +154,7 @@ func translateOnce(
 	}
 	l.opts.PageBytes = min(l.opts.PageBytes, maxPageBytes)
 	for _, p := range l.pairs {
-		if l.clusters[p.to.Cluster].Client == nil {
+		if l.clusters[p.to.Cluster].Client.IsLost() {
 			return nil, l.stats, fmt.Errorf("cannot translate offsets to cluster %q: there is no connection to it, and target offsets can only be looked up on the target cluster", p.to.Cluster)
 		}
 	}
@@ -220,7 +227,7 @@ func (l *locator) boundByOffsetSyncs() {
 			ends.Target = p.dst.End
 		}
 		failure := worseFailure(worseFailure(failureOf(p.syncsErr), failureOf(p.dst.err)), failureOf(p.src.err))
-		isSourceLost := errors.As(p.src.err, new(*lostClusterError))
+		isSourceLost := errors.As(p.src.err, new(*wire.LostError))
 		var doubts ledger.Ranges
 		if isSourceLost {
 			doubts = p.ledger.Doubts()

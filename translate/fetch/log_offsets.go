@@ -65,9 +65,9 @@ func (l *locator) logOffsetsByPartition(ctx context.Context, by map[string][]pla
 func (l *locator) logOffsetsOn(ctx context.Context, alias string, places []planner.ClusterPartition) []logOffsets {
 	out := make([]logOffsets, len(places))
 	cl := l.clusters[alias]
-	if cl.Client == nil {
+	if cl.Client.IsLost() {
 		for i := range out {
-			out[i].err = &lostClusterError{alias}
+			out[i].err = &wire.LostError{Alias: alias}
 		}
 		return out
 	}
@@ -94,12 +94,6 @@ func (l *locator) logOffsetsOn(ctx context.Context, alias string, places []plann
 		e.Start = min(e.Start, e.LastStable)
 	}
 	return out
-}
-
-type lostClusterError struct{ alias string }
-
-func (e *lostClusterError) Error() string {
-	return fmt.Sprintf("cluster %q is assumed lost and was not contacted", e.alias)
 }
 
 func describeReadError(what string, p planner.ClusterPartition, err error) string {

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -96,8 +97,8 @@ func (t *syncTopic) addRecipient(p *partitionPair) {
 
 func (l *locator) readTopic(ctx context.Context, t *syncTopic) {
 	cl := l.clusters[t.cluster]
-	if cl.Client == nil {
-		t.stats.Err = &lostClusterError{t.cluster}
+	if cl.Client.IsLost() {
+		t.stats.Err = &wire.LostError{Alias: t.cluster}
 		return
 	}
 	l.opts.Progress("offset syncs in " + t.topic + " on " + t.cluster)

@@ -66,7 +66,7 @@ func (l *locator) findTargetSigns(ctx context.Context) {
 // newSignSearches leaves out a failback, whose target holds the producers' own batches, and not MirrorMaker 2's.
 func (l *locator) newSignSearches() (searches []*signSearch) {
 	for _, p := range l.pairs {
-		isSourceLost := errors.As(p.src.err, new(*lostClusterError))
+		isSourceLost := errors.As(p.src.err, new(*wire.LostError))
 		if !isSourceLost || p.dst.err != nil || p.syncs.IsFailback || p.syncs.Topics.IsReturn {
 			continue
 		}

@@ -10,7 +10,7 @@ import (
 // ProbeBrokers returns an error unless all of a cluster's listed brokers answer. isPartial is set if some do.
 func ProbeBrokers(ctx context.Context, s *session.Session, alias string) (isPartial bool, _ error) {
 	for _, c := range s.Request.Clusters {
-		if c.Alias != alias || c.Client == nil {
+		if c.Alias != alias || c.Client.IsLost() {
 			continue
 		}
 		if _, err := c.Client.Metadata(ctx, []string{}); err != nil {

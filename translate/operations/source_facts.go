@@ -27,7 +27,7 @@ const factsTimeout = 20 * time.Second
 func FactsReader(s *session.Session, id mm2.FlowID) func(context.Context, statefile.Facts) statefile.Facts {
 	r := &factsReader{session: s.Fork(), flow: id} // it opens no client, so it need not be closed
 	for _, c := range s.Request.Clusters {
-		if c.Alias == id.Source && c.Client != nil {
+		if c.Alias == id.Source && !c.Client.IsLost() {
 			r.source = inventory.NewReader(c.Client)
 		}
 	}

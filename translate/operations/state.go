@@ -27,7 +27,7 @@ func StateOf(p *plan.Plan, ledgers *fetch.Ledgers) *statefile.State {
 
 // checkLogs is fetch.CheckLogs for one of a session's clusters. With a stored snapshot, no election can be checked.
 func checkLogs(ctx context.Context, s *session.Session, alias string, logs map[planner.SeenLog]statefile.LogVersion) planner.IntactLogs {
-	var client *wire.Client
+	client := wire.NewLostClient(alias)
 	for _, c := range s.Request.Clusters {
 		if c.Alias == alias {
 			client = c.Client
