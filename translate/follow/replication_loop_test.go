@@ -25,7 +25,7 @@ func TestLoopIsNoticedWhileFollowing(t *testing.T) {
 			}
 			w.now = w.now.Add(loopCheckEvery)
 			f.SyncOnce(t.Context())
-			f.loop.next <- <-f.loop.next // waits for the snapshot
+			f.loop.next.Wait() // for the snapshot
 			if r := f.SyncOnce(t.Context()); r.health() != step.want || r.Groups[0].State.IsHealthy() != (step.want == healthy) {
 				t.Errorf("%s: %s, %+v", step.file, r.health(), r.Groups)
 			}
