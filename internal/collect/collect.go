@@ -64,6 +64,7 @@ type Request struct {
 	DatesConnectTasks bool
 	// InternalTopics lets a snapshot fetch only the records that no one has read through it yet.
 	InternalTopics InternalTopics
+	SlowReads      *SlowReads // may be nil
 	// Summaries may be nil. It needs InternalTopics.
 	Summaries *Summaries
 	// Passwords, if not nil, receives the secrets in the settings of the running connectors.

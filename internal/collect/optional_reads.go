@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -25,19 +26,50 @@ func (c *collector) optional(what string, read func()) *snapshot.UnknownReason {
 	if bug == nil {
 		return nil
 	}
-	reason := &snapshot.UnknownReason{Code: snapshot.ReasonFailed, API: what, Why: bug.Error() + "; please report this message"}
+	reason := reasonOfBug(what, bug)
 	c.recordFailedRead(reason)
 	return reason
+}
+
+func reasonOfBug(what string, bug *task.Panic) *snapshot.UnknownReason {
+	return &snapshot.UnknownReason{Code: snapshot.ReasonFailed, API: what, Why: bug.Error() + "; please report this message"}
 }
 
 // explanatory runs an optional read on which no offset depends.
 func (c *collector) explanatory(ctx context.Context, what string, read func(context.Context)) {
 	if c.isForFailover() {
-		var end func()
-		ctx, end = c.explaining.begin(ctx)
-		defer end()
+		c.optional(what, func() { c.SlowReads.limit(ctx, &c.explaining, what, read) })
+	} else {
+		c.optional(what, func() { read(ctx) })
 	}
-	c.optional(what, func() { read(ctx) })
+}
+
+// SlowReads remembers the explanatory reads that have run out of time. A failover takes several snapshots, and would otherwise
+// wait for the same read in each. A nil value remembers nothing.
+type SlowReads struct{ names sync.Map }
+
+// Explain runs an explanatory read of a failover that is no part of a snapshot. It returns the read's panic, or nil.
+func (s *SlowReads) Explain(ctx context.Context, what string, read func(context.Context)) *snapshot.UnknownReason {
+	if bug := task.Catch(func() { s.limit(ctx, new(sharedTime), what, read) }); bug != nil {
+		return reasonOfBug(what, bug)
+	}
+	return nil
+}
+
+// limit also calls a read that gets no time, so that its facts say why they are unknown.
+func (s *SlowReads) limit(ctx context.Context, shared *sharedTime, what string, read func(context.Context)) {
+	s = cmp.Or(s, new(SlowReads))
+	ctx, end := shared.begin(ctx)
+	defer end()
+	if _, isSlow := s.names.Load(what); isSlow {
+		var cancel context.CancelCauseFunc
+		ctx, cancel = context.WithCancelCause(ctx)
+		cancel(errNoTimeToExplain)
+	}
+	hadTime := ctx.Err() == nil
+	if read(ctx); hadTime && context.Cause(ctx) == errNoTimeToExplain {
+		s.names.Store(what, true)
+	}
 }
 
 func (c *collector) isForFailover() bool {

@@ -48,6 +48,8 @@ type Config struct {
 	// MayLackSource lets the target alone show the flow, if only addresses are given and the source is unreachable. That
 	// is a guess, which a long-running command should not keep.
 	MayLackSource bool
+	// IsSourceLost is for a failover. The target then stands in for the source, and for a Connect worker that does not answer.
+	IsSourceLost bool
 	// AllowsPlannedFlow lets OpenForFailback take a flow that does not exist yet, if other flows have both its clusters.
 	AllowsPlannedFlow bool
 	// ReadsConnectTopics looks for the topics of a Connect worker. With only addresses, they show the connectors; beside
@@ -217,7 +219,7 @@ func (o *Config) newSession() (*Session, error) {
 	}
 	d, err := deadlineIn(o.Deadline)
 	s := &Session{deadline: d, Progress: o.Progress}
-	s.Request.InternalTopics = collect.NewInternalTopics(o.Now)
+	s.Request.InternalTopics, s.Request.SlowReads = collect.NewInternalTopics(o.Now), new(collect.SlowReads)
 	return s, err
 }
 
@@ -322,7 +324,7 @@ func (o *Config) findFlowsAndClusters(ctx context.Context, s *Session, inputs *i
 	s.lintFindings, s.runInputs = o.lintFiles(inputs), o.runInputs(inputs)
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
 		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups), Passwords: s.Request.Passwords,
-		InternalTopics: s.Request.InternalTopics, DatesConnectTasks: o.ReadsConnectTopics}
+		InternalTopics: s.Request.InternalTopics, SlowReads: s.Request.SlowReads, DatesConnectTasks: o.ReadsConnectTopics}
 	s.Request.MM2Version, s.Request.MM2VersionFrom = o.declaredVersion(inputs)
 	s.Request.Files = collect.ConfigFiles{Deployment: inputs.Deployment, Connectors: inputs.Connectors}
 	if !o.AllowPasted && (inputs.ConfiguredByPaste || inputs.HasKafkaToolOutput()) {

@@ -15,7 +15,14 @@ import (
 
 // accessObstacles returns obstacles (reasons not to move the groups yet) for the ACLs that mm2doctor and the
 // applications being moved lack on the target. Anything that cannot be checked is added to ready.Notes.
-func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sourceView) []Obstacle {
+func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sourceView) (obstacles []Obstacle) {
+	if bug := r.explain(ctx, "the ACLs", func(ctx context.Context) { obstacles = r.checkAccess(ctx, ready, view) }); bug != nil {
+		ready.noteUncheckedACLs(": %s", bug.Why)
+	}
+	return obstacles
+}
+
+func (r *route) checkAccess(ctx context.Context, ready *Readiness, view *sourceView) []Obstacle {
 	source, target := r.readACLs(ctx)
 	// Skip the checks only if the brokers answered SECURITY_DISABLED. A missing authorizer.class.name is not enough,
 	// because a broker that is not Apache Kafka may enforce ACLs without that setting.

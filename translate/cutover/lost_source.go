@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -17,6 +18,15 @@ import (
 )
 
 // A failover is checked like any other move, with the state file in place of the source. This file has the differences.
+
+// explain runs a read on which no offset depends. A failover waits for it only briefly, and goes on if it panics.
+func (r *route) explain(ctx context.Context, what string, read func(context.Context)) (bug *snapshot.UnknownReason) {
+	if !r.isSourceLost() {
+		read(ctx)
+		return nil
+	}
+	return r.Session.Request.SlowReads.Explain(ctx, what+" on "+r.toInfo.Alias, read)
+}
 
 // savedInventory returns the source's groups and topics as the state file has them, or nil if it has none.
 func (r *route) savedInventory() *saved.Inventory {

@@ -103,7 +103,12 @@ func (r *route) missingUnconsumedTopics(ctx context.Context, p *plan.Plan) (miss
 			missing = append(missing, t.Name)
 		}
 	}
-	if len(missing) > 0 && r.to.createsTopicsOnDemand(ctx) {
+	if len(missing) == 0 {
+		return nil
+	}
+	var createsOnDemand bool
+	r.explain(ctx, "the broker settings", func(ctx context.Context) { createsOnDemand = r.to.createsTopicsOnDemand(ctx) })
+	if createsOnDemand {
 		return filter(missing, r.hasGroupsAhead)
 	}
 	return missing
@@ -156,7 +161,10 @@ func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []
 		}
 	}
 
-	settings := r.to.client.DescribeTopicConfigs(ctx, slices.Collect(maps.Values(remote)), copiedSettings...)
+	var settings map[string]wire.ConfigResult
+	r.explain(ctx, "the topic settings", func(ctx context.Context) {
+		settings = r.to.client.DescribeTopicConfigs(ctx, slices.Collect(maps.Values(remote)), copiedSettings...)
+	})
 	cluster := r.Session.AccessTo(r.toInfo.Alias)
 	target := flow.ClusterByAlias(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}, cluster.Alias)
 
