@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -147,7 +148,10 @@ func DiscoverFlowOnTarget(ctx context.Context, p ClusterPair) (_ snapshot.Flow, 
 	src := topicIndex{topics: dst.topics} // if no topic has the source's prefix, any of them may be a replica
 	b := cmp.Or(p.TargetAlias, targetAlias(src, dst, a, props, heartbeatAliases(ctx, p, dst)), "target")
 	p.Source = wire.NewLostClient(a)
-	f := newWorkerSearch(ctx, p, src, dst).complete(ctx, discoveredFlow(src, dst, a, b, props))
+	f := discoveredFlow(src, dst, a, b, props)
+	if bug := task.Catch(func() { f = newWorkerSearch(ctx, p, src, dst).complete(ctx, f) }); bug != nil {
+		f.RunningConfig = snapshot.UnknownFact[snapshot.ConnectorConfigs](reasonOfBug("the search for a Connect worker", bug))
+	}
 	return f, f.Source != f.Target
 }
 

@@ -4,15 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -48,16 +45,24 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	s.Progress("finding flows")
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
+	findOnTarget := func() (isFound bool) {
+		found, isFound := o.findFlowOnTarget(ctx, s, mm2.FlowID{Source: sa, Target: ta}, src.Bootstrap, dst)
+		if isFound {
+			src.Alias, dst.Alias, s.Request.Flows = found.Source, found.Target, []snapshot.Flow{found}
+		}
+		return isFound
+	}
 	pair := collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta, InternalTopics: s.Request.InternalTopics}
 	pair.SourceServers, pair.TargetServers, pair.Now = src.Bootstrap, dst.Bootstrap, o.Now()
 	pair.FindsConnectWorker = o.ReadsConnectTopics && len(o.ConnectURL) == 0
-	sourceErr := src.Client.Connect(reading)
-	if isUnreachable(sourceErr) && o.MayLackSource && dst.Client.Connect(reading) == nil {
-		if found, isFound := collect.DiscoverFlowOnTarget(reading, pair); isFound {
-			src.Alias, dst.Alias, s.Request.Flows = found.Source, found.Target, []snapshot.Flow{found}
+	var hasSource bool
+	if !o.IsSourceLost || !findOnTarget() { // a silent source would hold up a failover
+		err := src.Client.Connect(reading)
+		if hasSource = err == nil; isUnreachable(err) && o.MayLackSource && !o.IsSourceLost {
+			findOnTarget()
 		}
 	}
-	if sourceErr == nil && dst.Client.Connect(reading) == nil {
+	if hasSource && dst.Client.Connect(reading) == nil {
 		found, err := collect.DiscoverFlows(reading, pair)
 		if err == nil {
 			if len(inputs.Flows) == 1 && len(found.Problems) == 1 && found.Problems[0].Slug == slugs.AliasUnknown {
@@ -113,7 +118,7 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 	if err != nil {
 		return nil, err
 	}
-	s.Request = collect.Request{Now: o.Now, Progress: s.Progress, InternalTopics: s.Request.InternalTopics}
+	s.Request = collect.Request{Now: o.Now, Progress: s.Progress, InternalTopics: s.Request.InternalTopics, SlowReads: s.Request.SlowReads}
 	for _, c := range ends {
 		flag, given, config := "--target", o.Target, o.TargetConfig
 		if c.IsSource {
@@ -139,46 +144,4 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 		s.Request.Clusters = append(s.Request.Clusters, cl)
 	}
 	return s, nil
-}
-
-// OpenWithoutSource opens a session for --source-lost from just --target and --flow. It assumes the default replication policy and ignores
-// o.Files.
-func OpenWithoutSource(ctx context.Context, o Config) (*Session, error) {
-	if len(o.Target) == 0 || len(o.Flows) != 1 {
-		return nil, problem.Usagef("--source-lost without a configuration requires --target HOST:PORT and --flow SOURCE:TARGET")
-	}
-	name, err := input.ParseFlowFlag(o.Flows[0])
-	if err != nil {
-		return nil, err
-	}
-	_, addrs, err := input.ParseAddresses("--target", o.Target)
-	if err != nil {
-		return nil, err
-	}
-	o.ConnectURL, o.ConnectTLSFile = nil, ""
-	id := mm2.ParseFlowID(name)
-	version, err := input.ParseMM2Version(o.MM2Version)
-	if err != nil {
-		return nil, err
-	}
-	// Parse a minimal mm2.properties to get MirrorMaker 2's defaults. The source address is a required placeholder and is never dialled.
-	text := fmt.Sprintf("clusters = %[1]s, %[2]s\n%[1]s.bootstrap.servers = lost:9092\n%[2]s.bootstrap.servers = %[3]s\n%[4]s.enabled = true\n",
-		id.Source, id.Target, strings.Join(addrs, ","), id)
-	setup, err := conf.ParseMM2Properties("--flow "+o.Flows[0], []byte(text), version)
-	if err != nil {
-		return nil, problem.Usagef("--flow %s: %v", o.Flows[0], err)
-	}
-	inputs := &input.LoadedFiles{
-		Deployment:   setup,
-		MainFileName: "--flow " + o.Flows[0],
-		Flows:        []string{name},
-		AddressMap:   map[string]string{},
-		MM2Version:   strings.TrimSpace(o.MM2Version),
-		Version:      version,
-	}
-	s, err := o.newSession()
-	if err != nil {
-		return nil, err
-	}
-	return s.closeOnError(o.findFlowsAndClusters(ctx, s, inputs))
 }

@@ -48,7 +48,8 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		case len(inputs.Workers) == 1 && isSilent:
 			return problem.Errorf(problem.Incomplete, "%w. To find out why it does not start, add the connectors' JSON", err)
 		case canGoOn:
-			return problem.Errorf(problem.Incomplete, "%w. For a report without it, add the connectors' JSON, or --source and --target", err)
+			return problem.Errorf(problem.Incomplete, "%w. For a report without it, add the connectors' JSON, or --source and --target "+
+				"with the bootstrap servers of the flow's two clusters, also if its source is lost", err)
 		default:
 			return problem.Wrap(problem.Incomplete, err)
 		}
@@ -123,6 +124,11 @@ func (o *Config) inferConnectFlows(ctx context.Context, s *Session, inputs *inpu
 	err := o.fromAddresses(ctx, s, inputs)
 	for i := range s.Request.Flows {
 		f := &s.Request.Flows[i]
+		if f.FoundWorker.Exists() { // its source is lost too, and the target has the worker's topics
+			s.Request.Connect, s.Request.ConnectByFlow = nil, nil
+			o.note(s.survey.Err().Error())
+			continue
+		}
 		f.Mode = mm2.ModeConnect
 		o.describeWorker(s, f, w)
 	}

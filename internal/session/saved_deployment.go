@@ -87,6 +87,11 @@ func OpenSaved(ctx context.Context, o Config, d *saved.Deployment) (*Session, er
 	r.Scope = o.selectionFlags(&input.LoadedFiles{})
 	s.IsFromSavedDeployment = true
 	s.AddSaved(d)
+	for i := range r.Flows {
+		if o.IsSourceLost {
+			o.addFoundWorker(ctx, s, &r.Flows[i], d.Source.Bootstrap)
+		}
+	}
 	return s, nil
 }
 
@@ -114,5 +119,13 @@ func (s *Session) AddSaved(d *saved.Deployment) {
 
 // HasCluster reports whether the session has opened a cluster.
 func (s *Session) HasCluster(alias string) bool {
-	return slices.ContainsFunc(s.Request.Clusters, func(c collect.Cluster) bool { return c.Alias == alias })
+	_, isOpen := s.clusterOf(alias)
+	return isOpen
+}
+
+func (s *Session) clusterOf(alias string) (_ collect.Cluster, isOpen bool) {
+	if at := slices.IndexFunc(s.Request.Clusters, func(c collect.Cluster) bool { return c.Alias == alias }); at >= 0 {
+		return s.Request.Clusters[at], true
+	}
+	return collect.Cluster{}, false
 }

@@ -121,6 +121,7 @@ func (o *Options) OpenSession(ctx context.Context, older *snapshot.Snapshot, sta
 	if _, err := os.Stat(o.SourceConfig); o.SourceLost && !o.Reverse && errors.Is(err, fs.ErrNotExist) {
 		o.SourceConfig = "" // it may have been lost with its cluster, which is not contacted
 	}
+	o.IsSourceLost = o.SourceLost && (!o.Reverse || state != nil && state.Deployment != nil)
 	switch {
 	case older != nil && len(o.Files)+len(o.Target)+len(o.ConnectURL) == 0:
 		return &session.Session{StoredSnapshot: older, Progress: cli.ProgressReporter(o.Streams, o.Quiet)}, nil
@@ -137,13 +138,23 @@ func (o *Options) OpenSession(ctx context.Context, older *snapshot.Snapshot, sta
 			return nil, problem.Errorf(problem.Incomplete, "%w. To fail over without the configuration, add --target HOST:PORT "+
 				"and --flow SOURCE:TARGET", err)
 		}
-		o.NoteLostConfiguration("the default settings are assumed", err)
-		return o.openWithoutSource(ctx, state)
+		return o.openWithoutConfiguration(ctx, state, err)
 	}
 	if onlyStateKnowsFlow := err == nil && state != nil && len(o.Files)+len(o.ConnectURL)+len(s.Flows()) == 0; onlyStateKnowsFlow {
 		s.Close()
 		return o.openWithoutSource(ctx, state)
 	}
+	return s, err
+}
+
+// openWithoutConfiguration is openWithoutSource with a note on what stands in for the configuration.
+func (o *Options) openWithoutConfiguration(ctx context.Context, state *statefile.State, lost error) (*session.Session, error) {
+	s, err := o.openWithoutSource(ctx, state)
+	instead := "the default settings are assumed"
+	if err == nil && s.AddressesOnly {
+		instead = "its topics on the target are used"
+	}
+	o.NoteLostConfiguration(instead, lost)
 	return s, err
 }
 
