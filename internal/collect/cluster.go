@@ -31,7 +31,7 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 		if ce, ok := errors.AsType[*wire.InitialConnectionError](err); ok {
 			fail(&snapshot.ConnectionFailure{
 				Code: ce.Code, Summary: ce.Summary, Why: ce.Cause, Advice: ce.Fix, Listener: ce.ProbeResult,
-				ProtocolKey: ce.ProtocolKey, Protocol: ce.Protocol,
+				ProtocolKey: ce.ProtocolKey, Protocol: ce.Protocol, IsOtherService: ce.IsOtherService,
 			})
 			return
 		}

@@ -177,6 +177,8 @@ type ConnectionFailure struct {
 	Why      string `json:"why"`
 	Advice   string `json:"next"`
 	Listener string `json:"listener,omitempty"` // what an unauthenticated probe found out about the listener
+	// IsOtherService is set if an HTTP server or a KRaft controller has answered. The address is then mistyped, and shows no outage.
+	IsOtherService bool `json:"otherService,omitempty"`
 	// ProtocolKey is security.protocol as MirrorMaker 2's configuration has to write it for this cluster, and Protocol is
 	// the value that the listener needs. They are set only if that change is all that the probe found missing.
 	ProtocolKey string `json:"protocolKey,omitempty"`

@@ -35,6 +35,8 @@ type InitialConnectionError struct {
 	Fix         string
 	ProbeResult string // result of an unauthenticated probe of the address; empty if not probed
 	Err         error
+	// IsOtherService is set if an HTTP server or a KRaft controller has answered at the address.
+	IsOtherService bool
 	// ProtocolKey and Protocol are the setting that Fix advises for MirrorMaker 2's configuration, if it advises no other.
 	ProtocolKey, Protocol string
 }
@@ -286,7 +288,7 @@ func (c *Client) explainConnectError(ctx context.Context, addr string, err error
 		e.setTooOld("1.0", "SaslHandshake v1") // KIP-152
 		return e
 	}
-	e.ProbeResult = l.String()
+	e.ProbeResult, e.IsOtherService = l.String(), l.http || l.controller
 	if code == kafka.SASLAuthenticationFailed {
 		e.Code, e.Fix = ConnectAuthFailed, c.authenticationAdvice()
 		return e

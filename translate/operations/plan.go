@@ -234,7 +234,7 @@ func (p *Planner) checkReachable() error {
 		}
 		failure := c.ConnectionFailure
 		err := problem.New(problem.Incomplete, finding.Code(failure.Code), failure.Summary+": "+failure.Why, failure.Advice)
-		mayBeLost := failure.Code != int(codes.APIUnsupported)
+		mayBeLost := failure.Code != int(codes.APIUnsupported) && !failure.IsOtherService
 		hasSurvivor := flow.ClusterByAlias(p.snap, p.Flow.Target).ConnectionFailure == nil
 		if c.Alias == p.Flow.Source && !p.opts.Reverse && mayBeLost && hasSurvivor {
 			err.Advice = cmp.Or(err.Advice, "fix the connection")

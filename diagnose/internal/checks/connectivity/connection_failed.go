@@ -28,7 +28,7 @@ func findFailedConnection(c *flow.Cluster, code finding.Code) check.Problem {
 	if failure := c.ConnectionFailure; failure == nil || failure.Code != int(code) {
 		return nil
 	}
-	return failedConnection{cluster: c, mayBeLost: code == codes.ClusterUnreachable}
+	return failedConnection{cluster: c, mayBeLost: code == codes.ClusterUnreachable && !c.ConnectionFailure.IsOtherService}
 }
 
 // failedConnection is a cluster that mm2doctor could not use at all.
