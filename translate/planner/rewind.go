@@ -106,12 +106,23 @@ func (d *Draft) isCheckpointDoubtful(x *rowDraft) bool {
 }
 
 // rewindsOnlyMM2Commit reports whether a rewind would undo no consumer's progress. That is so for a returning group
-// whose offset MirrorMaker 2 has replaced, and for --fallback earliest if the group is not above its checkpoint.
+// whose offset MirrorMaker 2 has replaced, for --fallback earliest if the group is not above its checkpoint, and for a
+// commit that a checkpoint has outdated.
 func (d *Draft) rewindsOnlyMM2Commit(x *rowDraft) bool {
 	c, hasCheckpoint := x.checkpoint.Value()
 	isAtMostCheckpoint := hasCheckpoint && x.row.CurrentCommit.Offset <= c.Downstream
-	isToEarliest := x.row.Basis == plan.ByFallback && d.sel.Options.Fallback == plan.FallbackEarliest
-	return x.isRaisedSinceStay || isToEarliest && isAtMostCheckpoint
+	// Without the source, whoever accepts the log start offset accepts a higher offset that replaces the checkpoint too.
+	isToEarliest := d.sel.Options.Fallback == plan.FallbackEarliest && (x.row.Basis == plan.ByFallback || x.row.RewindsOnlyStandby)
+	return x.isRaisedSinceStay || isToEarliest && isAtMostCheckpoint || d.isOutdatedByCheckpoint(x)
+}
+
+// isOutdatedByCheckpoint reports whether a failover finds a commit of no consumer, and a lower checkpoint that is newer. Group offset
+// sync leaves such a commit behind when the group is rewound on the source, since it never lowers an offset.
+func (d *Draft) isOutdatedByCheckpoint(x *rowDraft) bool {
+	c, hasCheckpoint := x.checkpoint.Value()
+	commit := d.to.CommittedOffset(x.owner.group.TargetGroup, x.row.TargetTopic, x.row.Partition).OrZero()
+	isNewerAndLower := hasCheckpoint && commit.Time > 0 && c.Time > commit.Time && c.Downstream < commit.Offset
+	return x.row.RewindsOnlyStandby && commit.LeaderEpoch < 0 && isNewerAndLower
 }
 
 // noteStandbyRewind sets Row.RewindsOnlyStandby if the source is lost, and the plan would lower an offset that no
