@@ -2,11 +2,13 @@ package planner
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
@@ -152,7 +154,7 @@ func (p *drafter) forwardRoute(topic string) route {
 
 	onTarget := p.to.LookupTopic(name)
 	filter := p.flow.ExplainCheckpointTopicFilter(topic)
-	overridesFilter := p.sel.namesTopic(topic) || p.sel.Options.AllGroups && onTarget.Known()
+	overridesFilter := p.sel.namesTopic(topic) || onTarget.Known() && (p.sel.Options.AllGroups || p.maySkipInFormerTopic(name))
 	switch isMapped := p.sel.TopicMap[topic] != ""; {
 	case isMapped: // --topic-map supplies the name and overrides the filters
 	case !isSure && !onTarget.Known():
@@ -163,6 +165,15 @@ func (p *drafter) forwardRoute(topic string) route {
 		return excludedRoute(topicWithoutTarget)
 	}
 	return route{target: name, flow: p.flow, syncs: p.syncsAlong(p.flow, topic, name == topic)}
+}
+
+// maySkipInFormerTopic reports whether a failover must plan a target topic even if the filter no longer passes it. A group whose
+// offset there lies above its checkpoint would otherwise keep that offset unchecked. With a history, the topic may have moved.
+func (p *drafter) maySkipInFormerTopic(targetTopic string) bool {
+	isAhead := func(c snapshot.Checkpoint) bool {
+		return c.Topic == targetTopic && p.to.CommittedOffset(c.Group, c.Topic, c.Partition).OrZero().Offset > c.Downstream
+	}
+	return p.sel.SourceLost && p.flow.Moves == nil && slices.ContainsFunc(p.flow.CheckpointSummary.OrZero().Newest, isAhead)
 }
 
 // returnRoute returns the route from a topic that was replicated from the target back to its origin, such as from
