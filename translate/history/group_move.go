@@ -1,6 +1,11 @@
 package history
 
-import "time"
+import (
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
+)
 
 // GroupMove records what happened to one consumer group in a move, that is, a cutover, failover or failback.
 type GroupMove struct {
@@ -56,3 +61,8 @@ const (
 	RiskAfterFailover  StateRisk = "after-failover"  // the target's topics still have what the failover left behind
 	RiskInexactOffsets StateRisk = "inexact-offsets" // records come twice or not at all
 )
+
+// MissingTopics returns the topics that the groups must consume on the target, and that did not exist at the time of the move.
+func (m *Move) MissingTopics() []string {
+	return sorted.Set(lists.FlatMap(m.Groups, func(g GroupMove) []string { return g.MissingTopics }))
+}

@@ -71,7 +71,8 @@ func unknownGroupsCaveat(ids []string) plan.Caveat {
 	if len(ids) > 0 {
 		examples = abbreviatedList(ids) + "; also " + examples
 	}
-	return caveat(plan.CaveatUnknownGroups, groupSubjects(ids), "groups without checkpoints get no offsets (%s)", examples)
+	return caveat(plan.CaveatUnknownGroups, groupSubjects(ids),
+		"groups without checkpoints get no offsets (%s), and need auto.offset.reset=earliest", examples)
 }
 
 func (in *inputs) hiddenGroupsCaveat() plan.Caveat {

@@ -123,9 +123,15 @@ func (onlyReverseFlowRan) describe(d *Draft) message {
 
 func (unprovedDirection) describe(d *Draft) message {
 	f := d.flow
+	reason := fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s",
+		f.Source, f.Target, describeLack("offset syncs", f.Syncs), describeLack("checkpoints", f.CheckpointSummary))
+	if d.sel.SourceLost {
+		return message{reason: reason, fix: advise("check that --flow has the lost cluster first, and that %s is its standby; "+
+			"a state file (%s) is proof, and a plan saved earlier (%s) can be applied as it is; "+
+			"without either, consumers on %[1]s need auto.offset.reset=earliest", f.Target, option.State, option.PlanOut)}
+	}
 	return message{
-		reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s",
-			f.Source, f.Target, describeLack("offset syncs", f.Syncs), describeLack("checkpoints", f.CheckpointSummary)),
+		reason: reason,
 		fix: advise("an offset sync is proof, and MirrorMaker 2 writes one for the first record it replicates "+
 			"after starting: leave it running, produce a record to a replicated topic on %s, and plan again; "+
 			"a plan saved earlier (%s) can be applied as it is; "+

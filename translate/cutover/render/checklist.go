@@ -9,6 +9,7 @@ import (
 	"time"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -214,6 +215,10 @@ func (c *Checklist) printWritten(w stepWriter, e cutover.Event, m *history.Move)
 		start = "Start the test consumers now on %q. Leave production and MirrorMaker 2 running."
 	} else if m.IsConsumersOnly {
 		start = "Start your consumers now on %q. Leave the producers and MirrorMaker 2 running."
+	}
+	if missing := m.MissingTopics(); len(missing) > 0 && m.IsFailover() {
+		w.line(markYou, stepResume, "Create %s on %q, with the partition counts that they had. No group has an offset there, so "+
+			"consumers need auto.offset.reset=earliest.", flow.JoinTruncated(missing, 8), m.To.Alias)
 	}
 	w.line(markYou, stepResume, start, m.To.Alias)
 	c.printSubscriptions(w, cutover.Subscriptions(m, e.Staying...), m)
