@@ -17,6 +17,11 @@ type Failover struct {
 	// used until MirrorMaker 2's release is known.
 	UsesTranslate bool
 	NeedsRelease  bool
+	// Release is the value of --mm2-version, quoted for the shell; empty if InputArgs has it, or it is unknown.
+	Release string
+	// StartsAtEarliest is for checkpoints that may skip records. LacksOwnTopics is set if the target is known to lack topics that
+	// the producers will write, which would stop cutover.
+	StartsAtEarliest, LacksOwnTopics bool
 	// Groups and Topics are the values of --group and --topic, which translate repeats.
 	Groups, Topics []string
 
@@ -27,23 +32,45 @@ type Failover struct {
 // UnknownFlowFlag stands for the value of --flow if only addresses were given: finding a flow needs both clusters.
 const UnknownFlowFlag = "SOURCE:TARGET"
 
+// ReleaseVariable stands for a release that only the operator knows. The shell refuses the command until it is set.
+const ReleaseVariable = `"${MM2_VERSION:?}"`
+
 func (f Failover) Command() string {
+	words := []string{"cutover run failover", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)}
 	if f.UsesTranslate {
-		words := []string{"translate", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)}
+		words[0] = "translate"
 		for _, group := range f.Groups {
 			words = append(words, "--group", finding.ShellQuote(group))
 		}
 		for _, topic := range f.Topics {
 			words = append(words, "--topic", finding.ShellQuote(topic))
 		}
-		return MM2DoctorCommand(append(words, "--source-lost", "--apply")...)
 	}
-	command := MM2DoctorCommand("cutover run failover", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)) +
-		" --source-lost"
-	if f.StateFile != "" {
-		command += " --state " + finding.ShellQuote(f.StateFile)
+	words = append(words, "--source-lost")
+	if f.StateFile != "" && !f.UsesTranslate {
+		words = append(words, "--state", finding.ShellQuote(f.StateFile))
 	}
-	return command
+	if f.Release != "" {
+		words = append(words, "--mm2-version", f.Release)
+	}
+	if f.StartsAtEarliest {
+		words = append(words, "--fallback", "earliest")
+	}
+	if f.LacksOwnTopics && !f.UsesTranslate {
+		words = append(words, "--accept", "missing-topics")
+	}
+	if f.UsesTranslate {
+		words = append(words, "--apply")
+	}
+	return MM2DoctorCommand(words...)
+}
+
+// Answers returns the failover for each answer to the question which release ran: 3.4.1 or later, and any other or none.
+func (f Failover) Answers() (newer, older Failover) {
+	f.NeedsRelease = false
+	newer, older = f, f
+	newer.Release, older.StartsAtEarliest = ReleaseVariable, true
+	return newer, older
 }
 
 // Condition says when to run the command. An unreachable cluster may only be a network fault.
@@ -62,6 +89,12 @@ func (f Failover) Condition() string {
 	}
 	if f.NeedsRelease {
 		text += " The command needs MirrorMaker 2's release: it asks, or add --mm2-version."
+	}
+	if f.StartsAtEarliest {
+		text += " The checkpoints of this release can skip records, so groups may have to consume everything again."
+	}
+	if f.LacksOwnTopics && !f.UsesTranslate {
+		text += " It says which topics to create for the producers."
 	}
 	if f.StateFile == "" && !f.UsesTranslate {
 		text += " Add --state FILE if watch or follow kept one."

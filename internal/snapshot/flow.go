@@ -100,6 +100,8 @@ type Flow struct {
 	StateWrittenAt int64 `json:"stateWritten,omitempty"`
 	// SavedGroups is what the newest of them offers to a failover. It describes a file of one host, so it is not stored.
 	SavedGroups SavedGroups `json:"-"`
+	// SavedRelease is the release of MirrorMaker 2 that it names, or empty. It is not stored either.
+	SavedRelease string `json:"-"`
 	// Moves is what the history of cutover says about this flow.
 	Moves *RecordedMoves `json:"moves,omitempty"`
 	// Drills come from the same history. A drill moves nobody, so Moves may be nil beside them.

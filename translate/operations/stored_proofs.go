@@ -59,6 +59,7 @@ type stateSummary struct {
 	writtenAt int64 // Unix ms
 	targetID  string
 	groups    snapshot.SavedGroups
+	release   string
 }
 
 // storedTranslation is a translation, with what identifies the logs for which it holds.
@@ -138,7 +139,7 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 			}
 			state := file.states[f.Name()]
 			if state.writtenAt > into.StateWrittenAt && state.targetID == f.Dst.ID.OrZero() {
-				into.SavedGroups = state.groups
+				into.SavedGroups, into.SavedRelease = state.groups, state.release
 			}
 			into.StateWrittenAt = max(into.StateWrittenAt, state.writtenAt)
 		}
@@ -313,7 +314,7 @@ func evidenceOfState(flows statefile.Flows) storedEvidence {
 		e.losses = append(e.losses, lossesOfState(s)...)
 		e.ledgers = append(e.ledgers, s.Ledgers...)
 		summary := stateSummary{writtenAt: s.WrittenAt, targetID: s.TargetID}
-		summary.groups = s.SavedGroups()
+		summary.groups, summary.release = s.SavedGroups(), s.Deployment.Release()
 		e.states[s.Flow] = summary
 	}
 	return e

@@ -3,6 +3,8 @@
 package saved
 
 import (
+	"cmp"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -51,4 +53,17 @@ type Pipeline struct {
 	// IsCertain is true if a commit of the group carries the id of the producer that writes Outputs. Otherwise that
 	// producer only wrote to the group's partition of __consumer_offsets, perhaps for another group.
 	IsCertain bool `json:"certain,omitempty"`
+}
+
+// Release returns MirrorMaker 2's release as it was declared, or as the flow's worker reported it. d may be nil.
+func (d *Deployment) Release() string {
+	if d == nil {
+		return ""
+	}
+	for i := range d.Flows {
+		if f := &d.Flows[i]; f.Source == d.Source.Alias {
+			return cmp.Or(d.MM2Version, f.WorkerVersion)
+		}
+	}
+	return d.MM2Version
 }

@@ -67,20 +67,48 @@ func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Fa
 		return failoverWithoutFlow(model, lost)
 	}
 	for _, f := range standbyFlowsFrom(model, lost) {
+		_, extrapolates := f.ExtrapolatesOffsets()
 		failovers = append(failovers, repair.Failover{
-			Source:        f.Source,
-			InputArgs:     repair.MM2DoctorInputArgs(f),
-			FlowFlag:      f.Source + ":" + f.Target,
-			StateFile:     f.StateFile(),
-			StateSummary:  describeSavedGroups(f),
-			IsPartlyUp:    lost.ConnectionFailure == nil,
-			UsesTranslate: isUnprepared(f),
-			Groups:        model.Snap.Scope.Groups,
-			Topics:        model.Snap.Scope.Topics,
-			NeedsRelease:  f.StateFile() == "" && f.NeedsReleaseForCheckpoints(),
+			Source:           f.Source,
+			InputArgs:        repair.MM2DoctorInputArgs(f),
+			FlowFlag:         f.Source + ":" + f.Target,
+			StateFile:        f.StateFile(),
+			StateSummary:     describeSavedGroups(f),
+			IsPartlyUp:       lost.ConnectionFailure == nil,
+			UsesTranslate:    isUnprepared(f),
+			Groups:           model.Snap.Scope.Groups,
+			Topics:           model.Snap.Scope.Topics,
+			Release:          releaseToCarry(f),
+			NeedsRelease:     f.SavedRelease == "" && f.NeedsReleaseForCheckpoints() && dependsOnCheckpoints(f),
+			StartsAtEarliest: extrapolates && dependsOnCheckpoints(f),
+			LacksOwnTopics:   lacksOwnTopics(f),
 		})
 	}
 	return failovers
+}
+
+// releaseToCarry returns a release that a worker or a log has shown. The failover takes no log, and may follow the worker's stop.
+func releaseToCarry(f *flow.Flow) string {
+	isGiven := f.Model.Snap.MM2Version != "" && f.Model.Snap.MM2VersionFrom == ""
+	for _, reported := range f.ReportedVersions() {
+		build, err := mm2.ParseVendorBuild(reported.Text)
+		if release, isExact := build.ExactApacheRelease(); err == nil && !isGiven && !(isExact && release.WasNeverReleased()) {
+			return finding.ShellQuote(reported.Text)
+		}
+	}
+	return ""
+}
+
+// dependsOnCheckpoints reports whether a checkpoint says more about a group than the state file, if there is one.
+func dependsOnCheckpoints(f *flow.Flow) bool {
+	return slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, func(c snapshot.Checkpoint) bool {
+		return !f.SavedGroups.Has(c.Group) || c.Time > f.SavedGroups.ConfirmedAt
+	})
+}
+
+// lacksOwnTopics reports whether the target has a replica, such as a.orders, but not the topic that producers will write there.
+func lacksOwnTopics(f *flow.Flow) bool {
+	return slices.ContainsFunc(f.TopicsReplicatedToTarget(), func(topic string) bool { return f.Dst.Topic(topic) == nil })
 }
 
 // isUnprepared reports whether only the checkpoints are left of a one-way flow. cutover is needed where a state file or
@@ -118,10 +146,28 @@ func failoverFixes(model *flow.Model, lost *flow.Cluster) []repair.Fix {
 	case 0:
 		return nil
 	case 1:
-		step := repair.ManualStep{Text: "move the groups; the command shows the plan and asks before it writes", Command: failovers[0].Command()}
-		return repair.KafkaFix(failovers[0].Condition(), 0, step)
+		if failovers[0].NeedsRelease {
+			return choiceOfReleases(failovers[0])
+		}
+		return repair.KafkaFix(failovers[0].Condition(), 0, failoverStep(failovers[0]))
 	default:
 		return choiceOfStandbys(standbyFlowsFrom(model, lost), failovers)
+	}
+}
+
+func failoverStep(f repair.Failover) repair.Step {
+	return repair.ManualStep{Text: "move the groups; the command shows the plan and asks before it writes", Command: f.Command()}
+}
+
+// choiceOfReleases asks which release has written the checkpoints, and gives each answer its command.
+func choiceOfReleases(f repair.Failover) []repair.Fix {
+	newer, older := f.Answers()
+	choice := func(text string, answer repair.Failover) repair.Fix {
+		return repair.Fix{Mode: mm2.ModeKafka, Text: text, Steps: []repair.Step{failoverStep(answer)}, Parts: finding.FixTextParts{IsChoice: true}}
+	}
+	return []repair.Fix{
+		choice(newer.Condition()+" Which release of MirrorMaker 2 ran? If 3.4.1 or later, set MM2_VERSION to it.", newer),
+		choice("If it is older or unknown, its checkpoints can skip records, so groups may have to consume everything again.", older),
 	}
 }
 
