@@ -252,7 +252,7 @@ func (e *engine) refuseTypeConflict(j *groupJob, now LiveGroup) {
 			"share groups cannot be converted to or from other types",
 			typeNameOrClassic(now.Type), typeNameOrClassic(j.groupType))
 		j.refuse(codes.RefusedGroupType, reason, adviceDeleteOrMap)
-	case now.Type == kafka.TypeStreams && !e.plan.Options.IncludeStreams && !e.isRollback:
+	case now.Type == kafka.TypeStreams && j.groupType != kafka.TypeStreams && !e.plan.Options.IncludeStreams && !e.isRollback:
 		j.refuse(codes.RefusedGroupType, "the group is of type streams on this cluster",
 			"plan with --include-streams if that is intended")
 	case j.groupType == kafka.TypeStreams && now.Type == kafka.TypeConsumer:

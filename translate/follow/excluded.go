@@ -9,14 +9,15 @@ import (
 // excludedReadTime limits the time per poll spent reading records for groups that a filter excludes. After it, only offset syncs are used.
 const excludedReadTime = time.Second
 
-// translateExcluded translates the offsets of groups that a group filter excludes. They are saved in the state file but not committed.
+// translateExcluded translates the offsets of groups that a group filter excludes, and of streams groups that are not followed.
+// They are saved in the state file but not committed.
 // MirrorMaker 2 writes no checkpoints for these groups, so their offsets would otherwise be lost with the source.
 func (f *Follower) translateExcluded(ctx context.Context, groups []*group, now time.Time) (map[*group][]translation, error) {
 	if f.config.SaveState == nil || len(groups) == 0 {
 		return nil, nil
 	}
 	c := f.config
-	c.Selection.Options.AllGroups = true
+	c.Selection.Options.AllGroups, c.Selection.Options.IncludeStreams = true, true
 	if limit := &c.FetchOptions.Budget.Time; *limit == 0 || *limit > excludedReadTime {
 		*limit = excludedReadTime
 	}

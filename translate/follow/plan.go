@@ -34,6 +34,9 @@ func baseSnapshotOf(survey *snapshot.Snapshot) snapshot.Snapshot {
 var notDescribed = &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Why: "follow does not describe source groups"}
 
 func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time.Time) (*planner.Draft, error) {
+	if !sel.Options.IncludeStreams { // follow keeps writing unattended, so it takes streams groups only if asked to
+		groups = slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return g.kind == kafka.TypeStreams })
+	}
 	sources, targets := make([]snapshot.Group, 0, len(groups)), make([]snapshot.Group, 0, len(groups))
 	for _, g := range groups {
 		// Whether a group has members on the source does not affect its translation.

@@ -123,8 +123,7 @@ func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) e
 		if g.hasFailedOver {
 			s.FailedOver = append(s.FailedOver, g.id)
 		}
-		// Kafka Streams groups count as excluded. The state file stores no group types, so they would otherwise load as classic groups.
-		if g.isExcluded || g.kind == kafka.TypeStreams && !f.config.Selection.Options.IncludeStreams {
+		if g.isExcluded {
 			s.ExcludedGroups = append(s.ExcludedGroups, g.id)
 		}
 		f.appendTranslations(s, g.translations)

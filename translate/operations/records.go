@@ -15,7 +15,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -76,10 +75,9 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 	for i, view := range flow.NewModel(snap).Flows {
 		f := &snap.Flows[i]
 		all := planner.Selection{
-			Flow:    f.Name(),
-			Groups:  snap.Scope.Groups,
-			Topics:  snap.Scope.Topics,
-			Options: plan.Options{IncludeStreams: true},
+			Flow:   f.Name(),
+			Groups: snap.Scope.Groups,
+			Topics: snap.Scope.Topics,
 
 			TranslatesReturnedTopics: true,
 			ConsumedOnTarget:         c.ConsumedOnTarget.along(mm2.FlowID{Source: f.Source, Target: f.Target}),

@@ -16,10 +16,8 @@ func (d *Draft) addCaveat(c plan.Caveat) { d.caveats = append(d.caveats, c) }
 
 // reportExcludedGroups names the groups that a filter keeps out of the plan. Their consumers still have to fail over.
 func (p *drafter) reportExcludedGroups() {
-	filtered := p.excluded(filteredGroup, groupFilteredByDefault)
-	streams := p.excluded(streamsGroup)
-	if len(filtered)+len(streams) > 0 {
-		p.draft.addCaveat(excludedGroupsCaveat(filtered, streams))
+	if ids := p.excluded(filteredGroup, groupFilteredByDefault); len(ids) > 0 {
+		p.draft.addCaveat(excludedGroupsCaveat(ids))
 	}
 }
 

@@ -46,7 +46,7 @@ func (p *drafter) addOrExclude(source *snapshot.Group) {
 	switch kind := p.exclusionOf(source); kind {
 	case notExcluded:
 		p.addGroup(source)
-	case filteredGroup, groupFilteredByDefault, streamsGroup: // their consumers still have to fail over
+	case filteredGroup, groupFilteredByDefault: // their consumers still have to fail over
 		p.draft.excluded = append(p.draft.excluded, source)
 		p.exclude(kind, source.ID)
 	default:
@@ -59,6 +59,10 @@ func (p *drafter) addOrExclude(source *snapshot.Group) {
 func (p *drafter) addGroup(source *snapshot.Group) {
 	kind, isKnown := source.EffectiveType()
 	g := p.newGroup(source.ID, kind)
+	if p.isExcusedOnOldBrokers(g) {
+		p.exclude(ignoredGroup, source.ID)
+		return
+	}
 	problemsOnTarget := len(g.problems)
 	if !isKnown {
 		g.addProblem(unknownFact{fact: groupType, cluster: p.from, group: source.ID, reason: source.Type.Reason()})

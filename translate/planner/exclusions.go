@@ -26,7 +26,7 @@ const (
 	nonConsumerGroup
 	consoleConsumer
 	residentGroup // its consumers belong on the target already
-	streamsGroup
+	ignoredGroup  // its type keeps it from being set, and an ignore entry accepts that
 	filteredGroup
 	groupFilteredByDefault
 	groupWithoutOffsets
@@ -72,20 +72,20 @@ func (p *drafter) exclusionOf(g *snapshot.Group) exclusionKind {
 		return consoleConsumer
 	case p.isLeftOutAsResident(g.ID):
 		return residentGroup
-	case kind == kafka.TypeStreams && !p.sel.Options.IncludeStreams:
-		return streamsGroup
 	case len(p.sel.Groups) > 0, p.sel.Options.AllGroups:
 		return notExcluded
+	case isUnseenByMM2(kind):
+		return p.applyWrittenGroupFilter(g.ID)
 	case p.sel.State != nil && p.sel.State.Index().IsExcluded[g.ID]:
 		return filteredGroup
 	}
 	return p.applyGroupFilter(g.ID)
 }
 
-// mayBeOfConsumers reports whether a group may be a consumer group, unlike that of Connect workers, for example. A
-// group that has never had a member has no protocol type, and counts as one.
+// mayBeOfConsumers reports whether a group may have the committed offsets of consumers, unlike that of Connect workers,
+// for example. A group that has never had a member has no protocol type, and counts as one.
 func mayBeOfConsumers(g *snapshot.Group) bool {
-	return g.ProtocolType == "" || g.ProtocolType == "consumer"
+	return g.ProtocolType == "" || g.ProtocolType == "consumer" || g.ProtocolType == string(kafka.TypeStreams)
 }
 
 // applyGroupFilter returns the exclusion that MirrorMaker 2's group filter gives a group, or notExcluded. A failback

@@ -51,12 +51,12 @@ func TestScope(t *testing.T) {
 		want string
 		rule string
 	}{
-		{"default", planner.Selection{}, "billing local payments", "groups that pass the filters of a->b"},
-		{"all", planner.Selection{Options: plan.Options{AllGroups: true}}, "billing connect-sink local payments", "--all-groups"},
+		{"default", planner.Selection{}, "app billing local payments", "groups that pass the filters of a->b"},
+		{"all", planner.Selection{Options: plan.Options{AllGroups: true}}, "app billing connect-sink local payments", "--all-groups"},
 		{"all and streams", planner.Selection{Options: plan.Options{AllGroups: true, IncludeStreams: true}}, "app billing connect-sink local payments", "--all-groups"},
 		{"named", planner.Selection{Groups: []string{"p*", "/conn.*/"}}, "connect-sink payments", "selected by --group (p*, /conn.*/)"},
 		{"a console consumer by its very name", planner.Selection{Groups: []string{"console-consumer-7"}}, "console-consumer-7", "selected by --group"},
-		{"console consumers by a pattern", planner.Selection{Groups: []string{"*"}}, "billing connect-sink local payments", "selected by --group"},
+		{"console consumers by a pattern", planner.Selection{Groups: []string{"*"}}, "app billing connect-sink local payments", "selected by --group"},
 		{"a worker by name", planner.Selection{Groups: []string{"worker"}}, "", "selected by --group"},
 		{"a topic", planner.Selection{Topics: []string{"unmirrored"}}, "local", "topics selected by --topic"},
 	} {
@@ -68,7 +68,7 @@ func TestScope(t *testing.T) {
 		})
 	}
 	p := build(t, inScope(), planner.Selection{}, nil)
-	for _, want := range []string{"console-consumer-7: console consumers", "connect-sink: excluded by the default value of groups.exclude", "worker: Connect workers", "app: streams groups", "idle: groups without committed offsets", "internal: commits on internal topics of Kafka", "cycle: commits on topics replicated from b", "negative orders-1: partitions with a negative"} {
+	for _, want := range []string{"console-consumer-7: console consumers", "connect-sink: excluded by the default value of groups.exclude", "worker: Connect workers", "idle: groups without committed offsets", "internal: commits on internal topics of Kafka", "cycle: commits on topics replicated from b", "negative orders-1: partitions with a negative"} {
 		if !strings.Contains(formatExclusions(p), want) {
 			t.Errorf("%q is not said:\n%s", want, formatExclusions(p))
 		}

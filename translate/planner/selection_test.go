@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -132,16 +131,7 @@ func TestSelectionsThatMissOffsets(t *testing.T) {
 			changes: changes{commits(onA, at("__consumer_offsets", 0, 1))},
 			says:    "commits on internal topics",
 		},
-		{
-			name:    "excluded streams group",
-			changes: changes{groupType(onA, kafka.TypeStreams)},
-			says:    "add --include-streams",
-		},
-		{
-			name:    "excluded groups of both kinds",
-			changes: changes{secondGroup("connect-sink"), groupType(onA, kafka.TypeStreams)},
-			says:    "add --all-groups --include-streams",
-		},
+		{name: "excluded group", changes: changes{secondGroup("connect-sink")}, says: "add --all-groups"},
 		{name: "misspelt topic", sel: planner.Selection{Topics: []string{"ordres"}}, says: "did you mean orders?"},
 		{
 			name:    "topic that is not replicated",

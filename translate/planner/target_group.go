@@ -91,7 +91,7 @@ func (p *drafter) checkTypes(g *groupDraft) problem {
 	switch {
 	case !isNew && flow.GroupTypesIncompatible(source, target, version):
 		return incompatibleTypes{g}
-	case target == kafka.TypeStreams && !p.sel.Options.IncludeStreams:
+	case target == kafka.TypeStreams && source != kafka.TypeStreams && !p.sel.Options.IncludeStreams:
 		return unaskedStreams{g}
 	case needsKafka42 && !isVersionKnown:
 		return unknownBrokers{source, cmp.Or(p.to.Version.Reason(), notAsked)}

@@ -60,7 +60,7 @@ func TestTargetGroupRefusals(t *testing.T) {
 		{name: "incompatible types", changes: changes{shareGroup(onB)}, says: "these types cannot be converted"},
 		{name: "incompatible type at the group's home", changes: changes{shareGroup(onB), movedToB}, says: "Leave the group as it is"},
 		{
-			name:    "streams group",
+			name:    "streams group only on the target",
 			changes: changes{groupType(onB, kafka.TypeStreams)},
 			says:    "only with --include-streams",
 		},

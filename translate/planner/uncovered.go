@@ -143,7 +143,9 @@ func (p *drafter) reportUncoveredGroups(pattern string, planned map[string]bool)
 	case len(topics) == 0 && getsNothing:
 		for _, e := range p.exclusionsAsListed() {
 			if slices.ContainsFunc(p.exclusions[e], isNamed) {
-				p.draft.warn(groupOutOfScope{pattern, e})
+				// The other groups have nothing to translate, or are not meant to move.
+				isOfWrongType := e.kind == nonConsumerGroup
+				p.draft.reportOmission(groupOutOfScope{pattern, e}, isOfWrongType)
 			}
 		}
 	}

@@ -44,19 +44,10 @@ func countRecords(subjects []plan.CaveatSubject) string {
 	return count(lists.Sum(subjects, func(s plan.CaveatSubject) int64 { return *s.Records }), "record")
 }
 
-// excludedGroupsCaveat lists the groups that were excluded by the group filter or as streams groups, and the flags that
-// would include them.
-func excludedGroupsCaveat(filtered, streams []string) plan.Caveat {
-	flags := advise("%s %s", option.AllGroups, option.IncludeStreams)
-	switch {
-	case len(streams) == 0:
-		flags = advise("%s", option.AllGroups)
-	case len(filtered) == 0:
-		flags = advise("%s", option.IncludeStreams)
-	}
-	ids := slices.Concat(filtered, streams)
-	return caveat(plan.CaveatExcludedGroups, groupSubjects(ids),
-		"this plan excludes %s: %s. To include excluded groups, add %s", count(len(ids), "group"), abbreviatedList(ids), flags)
+// excludedGroupsCaveat lists the groups that the group filter has excluded.
+func excludedGroupsCaveat(ids []string) plan.Caveat {
+	return caveat(plan.CaveatExcludedGroups, groupSubjects(ids), "this plan excludes %s: %s. To include excluded groups, add %s",
+		count(len(ids), "group"), abbreviatedList(ids), option.AllGroups)
 }
 
 func groupsMissingFromStateCaveat(ids []string) plan.Caveat {

@@ -106,8 +106,8 @@ func (i incompatibleTypes) describe(d *Draft) message {
 
 func (u unaskedStreams) describe(d *Draft) message {
 	return message{
-		reason: fmt.Sprintf("group %s is a streams group on %s", u.group.TargetGroup, d.to.Alias),
-		fix:    advise("streams groups are changed only with %s", option.IncludeStreams),
+		reason: fmt.Sprintf("group %s is a streams group on %s, but not on %s", u.group.TargetGroup, d.to.Alias, d.from.Alias),
+		fix:    advise("a streams group gets the offsets of another type of group only with %s", option.IncludeStreams),
 	}
 }
 

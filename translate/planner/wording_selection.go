@@ -65,7 +65,7 @@ var exclusionTexts = map[exclusionKind]string{
 	nonConsumerGroup:         "Connect workers and other non-consumer groups",
 	consoleConsumer:          "console consumers",
 	residentGroup:            "groups that live on the target",
-	streamsGroup:             "streams groups, which --include-streams adds",
+	ignoredGroup:             "share and streams groups that cannot be set, and that an ignore entry accepts",
 	filteredGroup:            "excluded by groups or groups.exclude",
 	groupFilteredByDefault:   "excluded by the default value of groups.exclude",
 	groupWithoutOffsets:      "groups without committed offsets",

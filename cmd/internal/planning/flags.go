@@ -62,7 +62,7 @@ func (o *Options) PlanFlags() cmdline.FlagTable {
 		{
 			Name:  "include-streams",
 			Value: cmdline.BoolValue(&o.PlanOptions.IncludeStreams),
-			Usage: "include groups of type streams",
+			Usage: "also set a streams group on the target from a group of another type; follow needs it for any streams group",
 		},
 		{
 			Name:  "all-or-nothing",
