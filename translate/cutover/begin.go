@@ -115,6 +115,7 @@ func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 		Unavoidable:     recorded(ready.Unavoidable),
 		Notes:           ready.NotesExcept(NoteResumingFlow),
 		Streams:         ready.Streams,
+		Shortfalls:      r.unsetGroups,
 		OtherFlows:      ready.otherFlows,
 		UsesReturnFlow:  ready.usesReturnFlow,
 		Times:           history.Times{Started: started, Checked: r.history.NextTime(r.Now())},

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -76,7 +77,22 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 			ready.note(c.Text())
 		}
 	}
+	r.unsetGroups = lists.Filter(ready.plan.UnsetGroups, func(s plan.Shortfall) bool { return r.wouldFailOver(s.Group) })
+	if unset := r.unsetGroups.Open(); len(unset) > 0 {
+		ready.note(unset.Cause(r.direction()) + ". " + unset.IgnoreAdvice(r.direction()))
+	}
 	return view, nil
+}
+
+// wouldFailOver reports whether the wave would take a group if its offsets were known. A drill moves no production.
+func (r *route) wouldFailOver(group string) bool {
+	sel := r.wave.Selection
+	isSelected := matchAnyOf(sel.Groups)(group)
+	if len(sel.Groups) == 0 {
+		isSelected = len(sel.Topics) == 0 || slices.ContainsFunc(r.sourceTopics[group], matchAnyOf(sel.Topics))
+	}
+	hasLeft := r.history.HasMoved(group) && r.history.Location(group) != r.fromInfo.Alias
+	return isSelected && !matchAnyOf(sel.ExcludedGroups)(group) && !hasLeft && r.Drill == NoDrill
 }
 
 // replicatedTopics returns the source's topics that the flow has created on the target.

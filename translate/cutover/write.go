@@ -71,7 +71,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 		return false, problem.Wrap(cmp.Or(problem.KindOf(err), problem.Incomplete), err)
 	case result.Outcome.IsAsPlanned() && err == nil:
 		r.recordWrite(p, log.last)
-		r.move.Shortfalls = result.Outcome.Shortfalls
+		r.move.Shortfalls = slices.Concat(r.move.Shortfalls.WholeGroups(), result.Outcome.Shortfalls)
 		discountUnwritten(r.move, p, result.Outcome)
 		return true, r.save()
 	}

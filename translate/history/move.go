@@ -129,8 +129,11 @@ func (m *Move) ignoredMissingRecords() (records int64) {
 	return records
 }
 
-// HasOpenShortfalls reports whether the move has left a group without a topic or records, and no ignore entry accepts that.
-func (m *Move) HasOpenShortfalls() bool { return len(m.Shortfalls.Open()) > 0 && !m.IsRolledBack() }
+// HasOpenShortfalls reports whether the move has left a group without offsets, a topic or records, and no ignore entry
+// accepts that.
+func (m *Move) HasOpenShortfalls() bool {
+	return len(m.Shortfalls.Open()) > 0 && m.IsWritten() && !m.IsRolledBack()
+}
 
 // Downtime returns the longest time for which a group was seen running on neither cluster. It is unknown until all
 // groups have resumed, and if none was seen running before.

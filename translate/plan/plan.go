@@ -34,9 +34,11 @@ type Plan struct {
 	IsCertified bool `json:"certified,omitempty"`
 	// NamesLeftBehind is set in a failback after a failover. In the plans of earlier releases, which lack it, the records
 	// that the failover has left behind are an Obstacle like any other.
-	NamesLeftBehind bool    `json:"namesLeftBehind,omitempty"`
-	Groups          []Group `json:"groups"` // sorted by id; must directly precede Digest (see Plan.digest)
-	Digest          string  `json:"digest"` // SHA-256 of the other fields; must be the last field
+	NamesLeftBehind bool `json:"namesLeftBehind,omitempty"`
+	// UnsetGroups are the selected share and streams groups of a lost source whose offsets were not saved. They are not in Groups.
+	UnsetGroups Shortfalls `json:"unsetGroups,omitempty"`
+	Groups      []Group    `json:"groups"` // sorted by id; must directly precede Digest (see Plan.digest)
+	Digest      string     `json:"digest"` // SHA-256 of the other fields; must be the last field
 
 	// LogEnds has every partition of the plan's topics, if Selection.CountUnreplicated was set. It is not saved in plan files.
 	LogEnds []LogEnd `json:"-"`

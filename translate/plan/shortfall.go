@@ -12,12 +12,13 @@ import (
 )
 
 // Shortfall is what a group would not get on the target, although the source has it: a whole topic, or records that
-// replication has lost. No offset makes up for it. Replication lag is none, and a plan without the source has none.
+// replication has lost. No offset makes up for it. Replication lag is none. A plan without the source has only one kind:
+// a share or streams group whose offsets were not saved.
 type Shortfall struct {
 	// Code is the one under which diagnose reports the same fault, so that one ignore entry serves both commands.
 	Code  finding.Code `json:"code"`
 	Group string       `json:"group"` // as on the source
-	Topic string       `json:"topic"` // as on the source
+	Topic string       `json:"topic"` // as on the source; empty if the group lacks all its offsets
 	// Records is the least number of lost records. It is 0 if the group lacks the whole topic.
 	Records int64 `json:"records,omitempty"`
 	// OccurredMs is when the newest of them was lost (Unix ms), or 0 if that is unknown.
@@ -27,6 +28,9 @@ type Shortfall struct {
 
 // IsWholeTopic reports whether the group lacks the topic, and not just some of its records.
 func (s Shortfall) IsWholeTopic() bool { return s.Code == codes.GroupTopicFilteredOut }
+
+// IsWholeGroup reports whether the group gets no offsets at all.
+func (s Shortfall) IsWholeGroup() bool { return s.Code == codes.GroupTypeNotTranslated }
 
 // LaterLoss combines two values of OccurredMs. If one time is unknown, so is the later one.
 func LaterLoss(a, b int64) int64 {
@@ -59,11 +63,18 @@ func (all Shortfalls) Open() Shortfalls {
 	return lists.Filter(all, func(s Shortfall) bool { return !s.IsIgnored })
 }
 
-// WholeTopics returns those of topics that a group lacks, and LostRecords the others.
+// ByKind returns the shortfalls in lists that have one cause and one fix each. None of them is empty.
+func (all Shortfalls) ByKind() []Shortfalls {
+	kinds := []Shortfalls{all.WholeGroups(), all.WholeTopics(), all.LostRecords()}
+	return lists.Filter(kinds, func(alike Shortfalls) bool { return len(alike) > 0 })
+}
+
+func (all Shortfalls) WholeGroups() Shortfalls { return lists.Filter(all, Shortfall.IsWholeGroup) }
+
 func (all Shortfalls) WholeTopics() Shortfalls { return lists.Filter(all, Shortfall.IsWholeTopic) }
 
 func (all Shortfalls) LostRecords() Shortfalls {
-	return lists.Filter(all, func(s Shortfall) bool { return !s.IsWholeTopic() })
+	return lists.Filter(all, func(s Shortfall) bool { return !s.IsWholeTopic() && !s.IsWholeGroup() })
 }
 
 // Groups returns the sorted groups, each once.
@@ -76,9 +87,9 @@ func (all Shortfalls) Topics() []string {
 	return sorted.Set(lists.Map(all, func(s Shortfall) string { return s.Topic }))
 }
 
-// Shortfalls returns those of all groups.
+// Shortfalls returns those of all groups, including UnsetGroups.
 func (p *Plan) Shortfalls() Shortfalls {
-	return lists.FlatMap(p.Groups, func(g Group) []Shortfall { return g.Shortfalls })
+	return slices.Concat(p.UnsetGroups, lists.FlatMap(p.Groups, func(g Group) []Shortfall { return g.Shortfalls }))
 }
 
 // MoveDirection leads from the cluster whose offsets are translated to the one on which they are set.
@@ -88,5 +99,6 @@ func (p *Plan) MoveDirection() mm2.FlowID {
 
 // ReportsShortfall reports whether a plan's finding is about open shortfalls. Unlike other errors, it refuses no offset.
 func ReportsShortfall(f *finding.Finding) bool {
-	return f.Severity == finding.Error && (f.Slug == slugs.GroupTopicFilteredOut || f.Slug == slugs.RecordsMissing)
+	ofShortfalls := []finding.Slug{slugs.GroupTypeNotTranslated, slugs.GroupTopicFilteredOut, slugs.RecordsMissing}
+	return f.Severity == finding.Error && slices.Contains(ofShortfalls, f.Slug)
 }

@@ -17,6 +17,9 @@ const (
 // Summary says in a clause what the groups would not get, such as "billing would lack refunds".
 func (all Shortfalls) Summary() string {
 	var clauses []string
+	if unset := all.WholeGroups(); len(unset) > 0 {
+		clauses = append(clauses, unset.groupList()+" would have no offsets")
+	}
 	if lacked := all.WholeTopics(); len(lacked) > 0 {
 		clauses = append(clauses, lacked.groupList()+" would lack "+lacked.topicList())
 	}
@@ -26,8 +29,12 @@ func (all Shortfalls) Summary() string {
 	return strings.Join(clauses, ", and ")
 }
 
-// Cause explains shortfalls that are all whole topics, or all lost records.
+// Cause explains shortfalls of one kind; see ByKind.
 func (all Shortfalls) Cause(direction mm2.FlowID) string {
+	if all[0].IsWholeGroup() {
+		return fmt.Sprintf("the offsets of %s on %s were not saved, and MirrorMaker 2 writes no checkpoints for share and streams groups",
+			all.groupList(), direction.Source)
+	}
 	if all[0].IsWholeTopic() {
 		return fmt.Sprintf("replication to %s leaves out %s, consumed on %s by %s",
 			direction.Target, all.topicList(), direction.Source, all.groupList())
@@ -36,8 +43,12 @@ func (all Shortfalls) Cause(direction mm2.FlowID) string {
 		direction.Target, all.topicList(), direction.Source, all.groupList())
 }
 
-// Fix gives the step that ends shortfalls which are all whole topics, or all lost records, and the line that accepts them.
+// Fix gives the step that ends shortfalls of one kind, and the line that accepts them.
 func (all Shortfalls) Fix(direction mm2.FlowID, o Options) string {
+	if all[0].IsWholeGroup() {
+		return fmt.Sprintf("choose where %s should start on %s (mm2doctor explain 219 shows how). %s",
+			all.groupList(), direction.Target, all.IgnoreAdvice(direction))
+	}
 	if all[0].IsWholeTopic() {
 		hint := "mm2doctor diagnose --topic " + finding.ShellQuote(all[0].Topic) + " shows how"
 		if o.ByContent { // there may be no MirrorMaker 2 to diagnose
@@ -87,7 +98,7 @@ func (all Shortfalls) forAllGroups() (merged Shortfalls) {
 
 func (s Shortfall) ignoreEntry(direction mm2.FlowID) finding.IgnoreEntry {
 	reason := "accepted-loss"
-	if s.IsWholeTopic() {
+	if s.IsWholeTopic() || s.IsWholeGroup() {
 		reason = "not-needed"
 	}
 	return finding.IgnoreEntry{

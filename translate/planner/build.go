@@ -50,6 +50,7 @@ func (d *Draft) emptyPlan(tool finding.ToolInfo) *plan.Plan {
 		TopicPairs:     d.topicPairs,
 		Groups:         make([]plan.Group, 0, len(d.groups)),
 		ExcludedGroups: d.excluded,
+		UnsetGroups:    d.unsetGroups,
 		EmptyTopics:    slices.Sorted(slices.Values(d.emptyTopics)),
 	}
 	p.IsCertified, p.NamesLeftBehind = true, len(d.sel.Failovers) > 0

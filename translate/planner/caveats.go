@@ -27,7 +27,8 @@ func (p *drafter) reportExcludedGroups() {
 func (p *drafter) reportUnknownGroups() {
 	state := p.sel.State
 	knowsAllGroups := p.sel.SavedSnapshot != nil || state != nil && !state.PredatesExcluded()
-	switch ids := p.excluded(groupMissingFromState); {
+	isShortfall := lists.Set(p.draft.unsetGroups.Groups())
+	switch ids := slices.DeleteFunc(p.excluded(groupMissingFromState), func(id string) bool { return isShortfall[id] }); {
 	case len(ids) > 0:
 		p.draft.addCaveat(groupsMissingFromStateCaveat(ids))
 	case p.sel.SourceLost && p.sel.selectsAll() && !knowsAllGroups:

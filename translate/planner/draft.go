@@ -33,6 +33,7 @@ type Draft struct {
 	findings          []finding.Finding
 	caveats           []plan.Caveat
 	excluded          []*snapshot.Group
+	unsetGroups       plan.Shortfalls
 	partitionEnds     []partitionEnd
 	emptyTopics       []string
 	problems          []problem                                   // each of these refuses all groups

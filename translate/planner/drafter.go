@@ -71,6 +71,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	p.refuseCollisions()
 	p.reportNoSuchTopics()
 	p.findLackedTopics()
+	p.findUnsetGroups()
 	p.reportMatchesOutsidePlan()
 	p.reportUnusedMaps()
 	p.checkClusters()

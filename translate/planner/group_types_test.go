@@ -1,6 +1,8 @@
 package planner_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -8,8 +10,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func streamsGroupOnA(id string) change {
@@ -67,5 +71,55 @@ func TestANamedGroupOfWorkersIsAnError(t *testing.T) {
 	p := build(t, snapshotWith(oneOffset, workers), planner.Selection{Groups: []string{"payments", "workers"}}, nil)
 	if len(p.Findings) != 1 || p.Findings[0].Severity != finding.Error || p.Findings[0].Code != codes.Untranslatable {
 		t.Errorf("%+v", p.Findings)
+	}
+}
+
+// fromStateWith plans without the source, from a state file that shows a group app, but has no offsets for it.
+func fromStateWith(kind kafka.GroupType, topic string) planner.Selection {
+	return fromState(func(s *statefile.State) {
+		s.Inventory = &saved.Inventory{
+			ReadAt:   s.WrittenAt,
+			Consumed: map[string][]string{"payments": orders, "app": {topic}},
+			Types:    map[string]kafka.GroupType{"app": kind},
+		}
+	})
+}
+
+func TestAFailoverAccountsForShareAndStreamsGroups(t *testing.T) {
+	ignoring, naming := fromStateWith(kafka.TypeShare, "orders"), fromStateWith(kafka.TypeShare, "orders")
+	ignoring.Ignored, naming.Groups = ignoresGroupTypes, payments
+	shareOnA := group(onA, "app", func(g *snapshot.Group) {
+		g.Type, g.ProtocolType = snapshot.KnownFact(kafka.TypeShare), "share"
+		g.SharePositions = snapshot.KnownFact([]snapshot.SharePosition{sharePosition("orders", 400, 100)})
+	})
+	fromSnapshot := func(app change) planner.Selection {
+		return planner.Selection{SourceLost: true, SavedSnapshot: snapshotWith(oneOffset, app)}
+	}
+	// follow saves the offsets of a streams group as those of an excluded one.
+	savedByFollow := fromStateWith(kafka.TypeStreams, "orders")
+	entry := savedByFollow.State.Positions[0]
+	entry.Group = "app"
+	savedByFollow.State.Positions = slices.Insert(savedByFollow.State.Positions, 0, entry)
+	savedByFollow.State.ExcludedGroups = []string{"app"}
+
+	for name, c := range map[string]struct {
+		sel            planner.Selection
+		planned, unset string
+	}{
+		"a share group":                  {fromStateWith(kafka.TypeShare, "orders"), "payments", "app"},
+		"a streams group":                {fromStateWith(kafka.TypeStreams, "orders"), "payments", "app"},
+		"a topic that is not replicated": {fromStateWith(kafka.TypeShare, "audit"), "payments", ""},
+		"an ignore entry":                {ignoring, "payments", ""},
+		"another group is named":         {naming, "payments", ""},
+		"saved offsets":                  {savedByFollow, "app payments", ""},
+		"a share group in a snapshot":    {fromSnapshot(shareOnA), "payments", "app"},
+		"a streams group in a snapshot":  {fromSnapshot(streamsGroupOnA("app")), "app payments", ""},
+	} {
+		p := build(t, snapshotWith(oneOffset, sourceLost, brokersOnB("4.2")), c.sel, nil)
+		unset := strings.Join(p.Shortfalls().Open().Groups(), " ")
+		isReported := slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return plan.ReportsShortfall(&f) })
+		if ids(p) != c.planned || unset != c.unset || isReported != (c.unset != "") {
+			t.Errorf("%s: planned %q, unset %q, want %q and %q\n%+v", name, ids(p), unset, c.planned, c.unset, p.Findings)
+		}
 	}
 }

@@ -28,6 +28,7 @@ func (groupInUnreplicatedTopics) class() class { return class{codes.Untranslatab
 func (omittedBacklog) class() class            { return class{codes.Untranslatable, slugs.NotCovered} }
 func (groupOutOfScope) class() class           { return class{codes.Untranslatable, slugs.NotCovered} }
 func (unlistedGroups) class() class            { return class{codes.ClusterUnreachable, slugs.GroupsNotListed} }
+func (unsetGroups) class() class               { return class{code: codes.GroupTypeNotTranslated} }
 func (nothingSaved) class() class              { return class{codes.Untranslatable, slugs.NothingRemembered} }
 
 // The clusters and the direction

@@ -111,6 +111,10 @@ func (u unaskedStreams) describe(d *Draft) message {
 	}
 }
 
+func (u unsetGroups) describe(d *Draft) message {
+	return message{reason: u.Cause(d.direction()), fix: advise("%s", u.Fix(d.direction(), d.sel.Options))}
+}
+
 func (o oldBrokers) describe(d *Draft) message {
 	effect := "brokers before 4.2 report success when a share group's offsets are set, but change nothing"
 	if o.kind == kafka.TypeStreams {

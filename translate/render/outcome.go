@@ -223,10 +223,8 @@ func (t *printer) writeShortfalls(out *apply.Outcome) {
 		return
 	}
 	direction := t.plan.MoveDirection()
-	for _, alike := range []plan.Shortfalls{open.WholeTopics(), open.LostRecords()} {
-		if len(alike) > 0 {
-			t.writeCause(t.sentence(fmt.Sprintf("%s (%s)", alike.Cause(direction), alike[0].Code)), alike.Fix(direction, t.plan.Options))
-		}
+	for _, alike := range open.ByKind() {
+		t.writeCause(t.sentence(fmt.Sprintf("%s (%s)", alike.Cause(direction), alike[0].Code)), alike.Fix(direction, t.plan.Options))
 	}
 }
 

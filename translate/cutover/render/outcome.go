@@ -7,7 +7,6 @@ import (
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/history"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 func outcomeFields(m *history.Move, o Options) []layout.Field {
@@ -36,11 +35,7 @@ func outcomeFieldsWith(m *history.Move, incidents []history.Incident, measure me
 
 // shortfallFields say what the groups do not get on the target, although the source had it when they moved.
 func shortfallFields(m *history.Move) (fields []layout.Field) {
-	open := m.Shortfalls.Open()
-	for _, alike := range []plan.Shortfalls{open.WholeTopics(), open.LostRecords()} {
-		if len(alike) == 0 {
-			continue
-		}
+	for _, alike := range m.Shortfalls.Open().ByKind() {
 		text := fmt.Sprintf("%s (%s)", alike.Cause(m.Direction()), alike[0].Code)
 		if !m.IsFinished() { // the record of a finished move does not change
 			text += ". " + alike.IgnoreAdvice(m.Direction())
