@@ -20,7 +20,7 @@ func streamsApplications(
 
 	for _, g := range p.Groups {
 		changelogs := view.changelogsOf(g.Group)
-		if len(changelogs) == 0 && !commitsAsStreams(p, g.Group) {
+		if len(changelogs) == 0 && !g.IsStreams {
 			continue
 		}
 
@@ -64,14 +64,5 @@ func (v *sourceView) changelogsOf(group string) []string {
 	return slices.DeleteFunc(slices.Clone(v.topicsOf[group]), func(topic string) bool {
 		_, isOwn := kafka.ChangelogOwner(topic, func(owner string) bool { return owner == group })
 		return !isOwn
-	})
-}
-
-// commitsAsStreams reports whether the plan has recognized the group as a Kafka Streams application, and so has a
-// caveat about its state.
-func commitsAsStreams(p *plan.Plan, group string) bool {
-	isGroup := func(s plan.CaveatSubject) bool { return s.Group == group }
-	return slices.ContainsFunc(p.Caveats, func(c plan.Caveat) bool {
-		return c.Kind == plan.CaveatStreamsState && slices.ContainsFunc(c.Subjects, isGroup)
 	})
 }

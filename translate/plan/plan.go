@@ -149,13 +149,15 @@ type Group struct {
 	Fix         string       `json:"next,omitempty"`
 	// Persistence predicts whether a running MirrorMaker 2 will change the committed offsets.
 	Persistence OverwriteForecast `json:"holds"`
-	// Remarks are notes on the group, such as Kafka Streams state, offset expiry or share group delivery counts.
+	// Remarks are notes on the group, such as offset expiry or share group delivery counts.
 	Remarks []string `json:"remarks,omitempty"`
 	// Shortfalls are what the group would not get on the target, whatever its offsets. Plans of earlier releases lack them.
 	Shortfalls Shortfalls `json:"shortfalls,omitempty"`
 	Rows       []Row      `json:"partitions"` // by topic, partition
 	// DroppedTopics is set in a move. The group reads them on the source, and gets no offset for them.
 	DroppedTopics []string `json:"-"`
+	// IsStreams is set for a Kafka Streams application, on either protocol. It is not saved in plan files.
+	IsStreams bool `json:"-"`
 	// IsActiveOnSource is set if the group still has active consumers on the source. It is not saved in plan files.
 	IsActiveOnSource bool `json:"-"`
 	// HadMembersOnTarget is set if consumers have run on the target, and so may have made its commits. It is not saved in plan files.

@@ -100,6 +100,12 @@ func TestTheStreamsNoteUnderTheIdentityPolicy(t *testing.T) {
 	commit.Metadata = "AgAAAYvPf2gA"
 	identity := flow(func(f *snapshot.Flow) { f.Policy.Class = "org.apache.kafka.connect.mirror.IdentityReplicationPolicy" })
 	s := snapshotWith(identity, addTopic(1, "orders", 900000, 500), group(0, "payments", offsets(commit)))
+	isAboutState := func(c plan.Caveat) bool { return c.Kind == plan.CaveatStreamsState }
+	if stateless := build(t, s, planner.Selection{}, nil); slices.ContainsFunc(stateless.Caveats, isAboutState) {
+		t.Errorf("without a changelog topic: %+v", stateless.Caveats)
+	}
+
+	addChangelog(s)
 	because := wantCaveat(t, build(t, s, planner.Selection{}, nil), plan.CaveatStreamsState, `[{"group":"payments"}]`)
 	if !strings.Contains(because, "it restores its state from the changelog topics of the same name on b") {
 		t.Error(because)

@@ -15,7 +15,6 @@ type groupDraft struct {
 	rowBuffer []plan.Row      // the storage that rows point into; see storeRow
 	isShare   bool            // a share group (KIP-932)
 	isUnnamed bool            // not a real group: it holds offsets given with --position
-	isStreams bool            // a Kafka Streams application
 
 	// repartitioned has the source offsets by topic and partition, for addRepartitionedRows.
 	repartitioned map[string]map[int32]*plan.CommittedOffset

@@ -298,11 +298,11 @@ func TestStreamsAndExpiry(t *testing.T) {
 	}), group(1, "payments", func(g *snapshot.Group) { g.ProtocolType, g.StateSince = "consumer", 1_699_900_000_000 }), onlyOnTarget(1))
 	l := only(planner.TranslationResult{Target: log500, RecordMatch: &search.Translation{Offset: 301, Low: 301, High: 301, Verdict: search.Exact}})
 	g := groupOf(t, build(t, s, planner.Selection{}, l), "payments")
-	if g.Rows[0].Action != plan.ActionCommit || g.Rows[0].SourceCommit.Metadata != "AgAAAYvPf2gA" || len(g.Remarks) != 2 || !strings.Contains(g.Remarks[0], "for 27 h now") || !strings.Contains(g.Remarks[1], "have different names on b, so it does not restore its state from them") {
+	if g.Rows[0].Action != plan.ActionCommit || g.Rows[0].SourceCommit.Metadata != "AgAAAYvPf2gA" || len(g.Remarks) != 1 || !strings.Contains(g.Remarks[0], "for 27 h now") || !g.IsStreams {
 		t.Errorf("%+v", g)
 	}
 	g = groupOf(t, build(t, s, planner.Selection{Options: plan.Options{RetentionMs: 1}}, l), "payments")
-	if len(g.Remarks) != 1 {
+	if len(g.Remarks) != 0 {
 		t.Errorf("%+v", g.Remarks)
 	}
 	if r := rowOf(t, build(t, snapshotWith(), planner.Selection{Options: plan.Options{RetentionMs: 1}}, nil), "billing", 1); r.Action != plan.ActionCommit {

@@ -78,6 +78,8 @@ func groupType(cluster int, kind kafka.GroupType) change {
 	return group(cluster, "payments", func(g *snapshot.Group) { g.Type = snapshot.KnownFact(kind) })
 }
 
+func addChangelog(s *snapshot.Snapshot) { addTopic(onA, "payments-totals-changelog", 10)(s) }
+
 func shareGroup(cluster int, positions ...snapshot.SharePosition) change {
 	return group(cluster, "payments", func(g *snapshot.Group) {
 		g.Type, g.SharePositions = snapshot.KnownFact(kafka.TypeShare), snapshot.KnownFact(positions)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // reportStreamsState warns that Kafka Streams state does not fail over, and says whether each application will find its
@@ -13,10 +14,9 @@ func (p *drafter) reportStreamsState() {
 	byKeepsNames := map[bool][]string{}
 	for _, g := range p.draft.groups {
 		p.reportOmittedBacklog(g.group.Group)
-		g.isStreams = g.group.Type == string(kafka.TypeStreams) || slices.ContainsFunc(g.rows, (*rowDraft).hasStreamTime)
-		if g.isStreams {
+		g.group.IsStreams = g.group.Type == string(kafka.TypeStreams) || slices.ContainsFunc(g.rows, (*rowDraft).hasStreamTime)
+		if g.group.IsStreams && p.mayHaveChangelog(g.group.Group) {
 			keepsNames := p.keepsTopicNames(g)
-			g.remark(p.streamsRemark(keepsNames))
 			byKeepsNames[keepsNames] = append(byKeepsNames[keepsNames], g.group.Group)
 		}
 	}
@@ -26,6 +26,21 @@ func (p *drafter) reportStreamsState() {
 			p.draft.addCaveat(p.streamsStateCaveat(ids, keepsNames))
 		}
 	}
+}
+
+// mayHaveChangelog is false only if the source's topics are known, and none is a changelog of the application. ACLs that
+// hide groups are taken to hide topics too.
+func (p *drafter) mayHaveChangelog(group string) bool {
+	isChangelog := func(topic string) bool {
+		_, isOwn := kafka.ChangelogOwner(topic, func(owner string) bool { return owner == group })
+		return isOwn
+	}
+	if state := p.sel.State; p.sel.SourceLost && state != nil && state.Inventory != nil && !p.sel.Reverse {
+		return state.Inventory.MayLackGroups || slices.ContainsFunc(state.Inventory.Topics, isChangelog)
+	}
+	topics, areListed := p.from.Topics.Value()
+	return !areListed || p.from.SilentGroupOmission() != nil ||
+		slices.ContainsFunc(topics, func(t snapshot.Topic) bool { return isChangelog(t.Name) })
 }
 
 // omittedBacklog is the problem that a group lags in repartition topics that are not replicated. The plan's offsets in its input

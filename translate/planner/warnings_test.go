@@ -81,9 +81,13 @@ func TestWarningsOfAcceptedOffsets(t *testing.T) {
 		{name: "unknown producer", lookup: answering(partlyRead), says: "the broker lists a producer"},
 		{
 			name:    "streams group with the same topic names",
-			changes: changes{identityPolicy, groupType(onA, kafka.TypeStreams), drop(onB, "payments")},
-			sel:     planner.Selection{Options: withStreams},
+			changes: changes{identityPolicy, groupType(onA, kafka.TypeStreams), drop(onB, "payments"), addChangelog},
 			says:    "it restores its state from the changelog topics",
+		},
+		{
+			name:    "streams group with other topic names",
+			changes: changes{groupType(onA, kafka.TypeStreams), drop(onB, "payments"), addChangelog},
+			says:    "have different names on b, so it does not restore its state from them",
 		},
 		{
 			name:   "running producers",

@@ -177,10 +177,6 @@ func repartitionedRemark(topic string) string {
 		"their records may be in any partition of the target topic", topic)
 }
 
-func (in *inputs) streamsRemark(keepsTopicNames bool) string {
-	return "this is a Kafka Streams application: " + in.describeStreamsState(keepsTopicNames)
-}
-
 // describeStreamsState says whether a Kafka Streams application will restore its state on the target, which it does
 // only if its changelog topics keep their names.
 func (in *inputs) describeStreamsState(keepsTopicNames bool) string {

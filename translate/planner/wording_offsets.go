@@ -285,7 +285,7 @@ func (w wouldRewind) recordsBetween() string {
 // replayWarning returns a clause, to append to a message about duplicates, on their effect on a Kafka Streams
 // application. It returns "" for other groups.
 func (g *groupDraft) replayWarning() string {
-	if !g.isStreams {
+	if !g.group.IsStreams {
 		return ""
 	}
 	return ", and Kafka Streams replays its input and repartition topics into the state stores, so that aggregates count records twice"
