@@ -156,6 +156,9 @@ func (e *engine) isResumable(o *Outcome) bool {
 		if j.plan.Action == plan.ActionRefused || j.isOvertaken {
 			needsNewPlan[j.group] = true
 		}
+		if lacksSecondWrite := e.isInterrupted && j.canBeRewritten(); lacksSecondWrite {
+			return true
+		}
 	}
 	return slices.ContainsFunc(o.Groups, func(g GroupOutcome) bool {
 		if needsNewPlan[g.TargetGroup] {

@@ -208,11 +208,10 @@ func (e *engine) resolveActiveGroup(j *groupJob, now LiveGroup) {
 		}
 		if !wasAlreadyCorrect {
 			j.resolveJournaledWrite(p, isRead)
-			continue
-		}
-		if p.state, p.moved = StateAlreadyCorrect, isRead && !j.sameCommit(p.found, p.want); p.moved {
+		} else if p.state, p.moved = StateAlreadyCorrect, isRead && !j.sameCommit(p.found, p.want); p.moved {
 			p.remark = takenOverRemark(p.found)
 		}
+		e.markIfBelowPlan(j, p)
 	}
 }
 
@@ -280,6 +279,7 @@ func (e *engine) checkTargetOffset(j *groupJob, p *partitionJob, g LiveGroup) {
 		now = new(o.CommittedOffset)
 	}
 	p.found, p.lag = now, o.Lag
+	e.reopenIfLoweredByMM2(j, p)
 	isJournaledAsWritten := p.journaled != nil && p.journaled.result == KindWritten
 	isPlannedAsCorrect := p.plan.Action == plan.ActionAlreadyCorrect
 	hasPlannedValue := now != nil && p.plan.TargetOffset != nil && now.Offset == *p.plan.TargetOffset
@@ -293,6 +293,7 @@ func (e *engine) checkTargetOffset(j *groupJob, p *partitionJob, g LiveGroup) {
 		}
 	case p.journaled == nil && e.isFinished(j):
 		p.state, p.moved, p.remark = StateAlreadyCorrect, true, fmt.Sprintf("has since moved to %s", formatCommit(now))
+		e.markIfBelowPlan(j, p)
 	case isPlannedAsCorrect && j.sameCommit(now, p.before) && p.want == nil:
 		p.needsWrite, p.state = false, StateAlreadyCorrect
 	case j.sameCommit(now, p.before) && !isPlannedAsCorrect:
@@ -313,8 +314,7 @@ func (e *engine) mustRewriteShareOffset(j *groupJob, p *partitionJob) bool {
 	return j.isShareGroup() && isNewCommit && j.sameCommit(p.before, p.want)
 }
 
-// recheckWrittenOffset checks that an offset written by the interrupted apply or rollback is still committed. The
-// offset is never written again.
+// recheckWrittenOffset checks that an offset written by the interrupted apply or rollback is still committed.
 func (e *engine) recheckWrittenOffset(j *groupJob, p *partitionJob, g LiveGroup, now *plan.CommittedOffset) {
 	p.needsWrite, p.code, p.why, p.moved = false, 0, "", false
 	p.state = p.stateWhenDone()
@@ -324,13 +324,22 @@ func (e *engine) recheckWrittenOffset(j *groupJob, p *partitionJob, g LiveGroup,
 	v := e.verifyPartition(j, p, g, LiveTopic{}, nil)
 	p.found = now
 	// The offset has changed since the write. That is no error if the write was verified, or if consumers made the
-	// change.
+	// change, unless the offset is lower now.
 	if p.isVerified() || v.Verdict == VerdictTakenOverByConsumers {
 		p.moved, p.remark = true, fmt.Sprintf("has since moved to %s: %s", formatCommit(now), v.Reason)
+		e.markIfBelowPlan(j, p)
 		return
 	}
 	p.state, p.code = StateReadBackDiffers, codes.VerifyMismatch
 	p.why = fmt.Sprintf("%s was written, but the offset is now %s", formatCommit(p.want), formatCommit(now))
+}
+
+// markIfBelowPlan takes an offset that has moved since the run that is being resumed. If it is now lower than planned, or
+// gone, the group gets duplicates or follows auto.offset.reset, whoever has changed it.
+func (e *engine) markIfBelowPlan(j *groupJob, p *partitionJob) {
+	if p.moved && !e.isRollback && p.isBelowPlan() {
+		e.markDifferent(j, p)
+	}
 }
 
 // handleUnexpectedOffset refuses a group whose target offset another client has changed. It makes an exception for a

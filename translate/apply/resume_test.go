@@ -73,7 +73,7 @@ func TestResumeRefusesGroupChangedAfterCrash(t *testing.T) {
 	}
 }
 
-// TestResumeOfFinishedRunWritesNothing: the run is reported as finished, whoever has moved its offsets since.
+// TestResumeOfFinishedRunWritesNothing: the run is reported as finished, whoever has advanced its offsets since.
 func TestResumeOfFinishedRunWritesNothing(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -94,8 +94,6 @@ func TestResumeOfFinishedRunWritesNothing(t *testing.T) {
 		{"consumers that have not committed yet", func(w *fakeTarget) {
 			w.groups["same"].members, w.groups["full"].members = []string{"c at /h"}, []string{"c at /h"}
 		}, 0, ""},
-		{"a tool set it back", func(w *fakeTarget) { w.groups["full"].offsets[tp("a.t", 1)] = *at(2, -1, "") }, 1, "has since moved to 2: the planned offset was 56; the group has no members"},
-		{"taken back", func(w *fakeTarget) { w.groups["full"].offsets[tp("a.t", 0)] = *at(5, 2, "old") }, 1, "has since moved to 5 (epoch 2, metadata \"old\"): this is the offset from before"},
 		{"what was right already", func(w *fakeTarget) { w.groups["same"].offsets[tp("a.t", 0)] = *at(120, 3, "") }, 1, "has since moved to 120"},
 		{"two groups", func(w *fakeTarget) {
 			w.groups["half"].offsets[tp("a.t", 1)] = *at(67, 3, "")

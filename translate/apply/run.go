@@ -32,6 +32,7 @@ type engine struct {
 	jobs           []*groupJob
 	journalStarted bool // the header or resume entry is in the journal
 	journalFailure *Refusal
+	isInterrupted  bool
 }
 
 // Run commits a plan's offsets on the target. Refusals are reported in the outcome. An error means that a cluster was
@@ -51,7 +52,8 @@ func Run(ctx context.Context, p *plan.Plan, t Target, s Source, j Journal, o Opt
 
 // Resume completes an interrupted apply or rollback. l and j must be the same journal, as returned by OpenJournal. If
 // the journal has no result for a commit, Resume reads the offset on the target. The new offset means that the commit
-// succeeded, and the old one that it must be sent again. Any other offset leaves the group unchanged, with an error.
+// succeeded. The old one, or a lower one of MirrorMaker 2, means that it must be sent again.
+// Any other offset leaves the group unchanged, with an error.
 func Resume(ctx context.Context, l *JournalContents, t Target, s Source, j Journal, o Options) (*Outcome, error) {
 	e := &engine{
 		plan:       clonePlan(l.Header.Plan),
@@ -216,7 +218,8 @@ func (e *engine) write(ctx context.Context) {
 		return
 	}
 	e.writeBatches(ctx, todo)
-	e.outlastSyncRound(ctx, todo)
+	e.outlastSyncRound(ctx, e.jobs)
+	e.isInterrupted = ctx.Err() != nil
 	if e.journalFailure == nil {
 		e.appendJournal(append(e.newRefusalEntries(), JournalEntry{Kind: KindEnd, Summary: e.summary()})...)
 	}

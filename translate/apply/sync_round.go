@@ -11,23 +11,27 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// MirrorCheckpointTask reads the target's offsets for all groups, and then commits the higher checkpoints without reading again.
-// So a round of group offset sync that began before a write lowers the written offsets, one group after another. The next round
-// reads them anew, and leaves them alone.
+// In a round of group offset sync, MirrorCheckpointTask first reads the target's offsets of all groups, one blocking request at
+// a time. That can take minutes. It then sends all higher checkpoints at once, without reading again (KIP-545). So it lowers an
+// offset that is written between its read and its commit. The next round reads that offset anew, and leaves it alone.
+//
+// A run does not wait for commits that may never come, because the consumers are down; see plan.LateSync. If it sees the first
+// ones, it lets the others arrive, and writes again.
 const (
-	syncRoundLull     = 2 * time.Second // a round that has lowered nothing for this long has ended
+	syncRoundLull     = 2 * time.Second // once nothing was lowered for this long, the round's commits have all arrived
 	syncRoundPatience = 30 * time.Second
 )
 
 // outlastSyncRound writes once more the offsets that a round of group offset sync has lowered, after that round.
 func (e *engine) outlastSyncRound(ctx context.Context, js []*groupJob) {
 	// A second write would not last either where every round overwrites the offsets.
-	js = lists.Filter(js, func(j *groupJob) bool { return j.plan.Persistence.Status != plan.StatusOverwritten })
+	mayLast := func(j *groupJob) bool { return j.plan.Persistence.Status != plan.StatusOverwritten }
+	js = lists.Filter(js, func(j *groupJob) bool { return mayLast(j) && slices.ContainsFunc(j.rows, (*partitionJob).wasSent) })
 	if e.isRollback || e.journalFailure != nil || len(js) == 0 {
 		return
 	}
 	lowered := e.markLowered(ctx, js)
-	if lowered == 0 {
+	if !slices.ContainsFunc(js, (*groupJob).canBeRewritten) {
 		return
 	}
 	e.opts.Progress(fmt.Sprintf("waiting up to %s for MirrorMaker 2 to end a round of commits", syncRoundPatience))
@@ -44,25 +48,26 @@ func (e *engine) outlastSyncRound(ctx context.Context, js []*groupJob) {
 	e.markLowered(ctx, js)
 }
 
-// markLowered reads the groups, and records the written offsets that have become lower in a group without members. It returns how
-// many of them MirrorMaker 2 has lowered, and not raised again.
+// markLowered reads the groups, and records the offsets that were as planned and have become lower. It returns how many of
+// them MirrorMaker 2 has lowered, and not raised again. An interrupt does not end the read, since the result depends on it.
 func (e *engine) markLowered(ctx context.Context, js []*groupJob) (count int) {
-	groups := e.target.Groups(ctx, targetGroupIDs(js))
+	groups := e.target.Groups(context.WithoutCancel(ctx), targetGroupIDs(js))
 	var entries []JournalEntry
 	for _, j := range js {
 		g := groups[j.group]
-		if ctx.Err() != nil || g.ReadError() != nil || len(g.Members) > 0 {
+		if g.ReadError() != nil {
 			continue
 		}
+		j.members = g.Members
 		entry := JournalEntry{Kind: KindVerified, Group: j.group}
 		for _, p := range j.rows {
 			now, hasOffset := g.Offsets[p.tp]
-			isWatched := p.state == StateWritten && !p.moved || p.isLoweredByMM2()
-			if !isWatched || !hasOffset || j.sameCommit(&now.CommittedOffset, p.found) {
+			isWatched := p.state == StateWritten || p.state == StateAlreadyCorrect || p.isLoweredByMM2()
+			if !isWatched || p.want == nil || !hasOffset || j.sameCommit(&now.CommittedOffset, p.found) {
 				continue
 			}
 			switch {
-			case j.sameCommit(&now.CommittedOffset, p.want): // MirrorMaker 2's next checkpoint is exact
+			case p.isLoweredByMM2() && j.sameCommit(&now.CommittedOffset, p.want): // MirrorMaker 2's next checkpoint is exact
 				p.found, p.state, p.code, p.why = &now.CommittedOffset, StateWritten, 0, ""
 			case now.Offset < p.want.Offset:
 				p.found = &now.CommittedOffset
@@ -70,7 +75,9 @@ func (e *engine) markLowered(ctx context.Context, js []*groupJob) (count int) {
 			default:
 				continue
 			}
-			entry.Partitions = append(entry.Partitions, p.journalPartition(true))
+			if p.wasSent() { // the journal has results only for its intents
+				entry.Partitions = append(entry.Partitions, p.journalPartition(true))
+			}
 		}
 		if len(entry.Partitions) > 0 {
 			entries = append(entries, entry)
@@ -81,14 +88,38 @@ func (e *engine) markLowered(ctx context.Context, js []*groupJob) (count int) {
 	return count
 }
 
-func (p *partitionJob) isLoweredByMM2() bool {
-	return p.state == StateReadBackDiffers && p.code == codes.WillBeOverwritten && p.found.Offset < p.want.Offset
+// wasSent reports whether this run, or the one that it resumes, has journaled a commit of the offset.
+func (p *partitionJob) wasSent() bool {
+	return p.journaled != nil || p.needsWrite && p.state != StateUntouched
 }
 
-// canBeRewritten reports whether MirrorMaker 2 has lowered offsets of the group, and nothing else went wrong with its writes.
+// isBelowPlan also holds if the offset is gone.
+func (p *partitionJob) isBelowPlan() bool {
+	return p.want != nil && (p.found == nil || p.found.Offset < p.want.Offset)
+}
+
+// isLoweredByMM2 is false for an offset that was already correct, since the plan has no commit to repeat for it.
+func (p *partitionJob) isLoweredByMM2() bool {
+	return p.wasSent() && p.state == StateReadBackDiffers && p.code == codes.WillBeOverwritten && p.isBelowPlan()
+}
+
+// reopenIfLoweredByMM2 makes a resumed run treat a journaled commit that MirrorMaker 2 has replaced like one that has failed.
+// The offset is then written again, after the checks of any write.
+func (e *engine) reopenIfLoweredByMM2(j *groupJob, p *partitionJob) {
+	if p.journaled == nil || p.journaled.result == KindFailed || !p.isBelowPlan() || e.isFinished(j) {
+		return
+	}
+	if why := e.explainMM2CommitSincePlan(j, p, p.found); why != "" {
+		p.journaled = &partitionHistory{before: p.found, to: p.want, result: KindFailed}
+		p.before, p.mm2Remark = p.found, why
+	}
+}
+
+// canBeRewritten reports whether MirrorMaker 2 has lowered offsets of a group without members, and nothing else went wrong
+// with its writes.
 func (j *groupJob) canBeRewritten() bool {
 	hasOtherFault := func(p *partitionJob) bool { return severity[p.state] >= severity[StateFailed] && !p.isLoweredByMM2() }
-	return slices.ContainsFunc(j.rows, (*partitionJob).isLoweredByMM2) && !slices.ContainsFunc(j.rows, hasOtherFault)
+	return len(j.members) == 0 && slices.ContainsFunc(j.rows, (*partitionJob).isLoweredByMM2) && !slices.ContainsFunc(j.rows, hasOtherFault)
 }
 
 // rewrite commits the lowered offsets in a run of their own, with the same journal. So they get the checks of any write, and a

@@ -152,7 +152,7 @@ func TestOnlyOffsetsThatMirrorMakerLoweredAreWrittenAgain(t *testing.T) {
 		"the group has members": {func(f *syncRoundFixture) {
 			f.lower("full")
 			f.target.groups["full"].members = []string{"app"}
-		}, 30, ResultDone},
+		}, 30, ResultPartial},
 	} {
 		f := newSyncRoundFixture()
 		f.afterLastWrite(func() { c.change(f) })
@@ -189,13 +189,85 @@ func TestTheSecondWriteOfAResumedRunChecksTheGroup(t *testing.T) {
 	}
 }
 
-func TestResumeKnowsOfAnOffsetThatWasLoweredBeforeAnInterrupt(t *testing.T) {
+func TestAnInterruptDoesNotHideALoweredOffset(t *testing.T) {
 	f := newSyncRoundFixture()
-	f.afterLastWrite(func() { f.lower("full") })
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	f.afterLastWrite(func() {
+		f.lower("full")
+		interrupt()
+	})
 	f.waitError = context.Canceled
-	first, journal := f.apply(t)
-	if resumed := f.resume(t, journal); first.Result != ResultPartial || resumed.Result != ResultPartial || f.offsetOf("full") != 30 {
-		t.Errorf("%s, then %s; want partial twice\n%s", first.Result, resumed.Result, f.target.state())
+	f.plan.SetDigest()
+	journal := &memJournal{crashPoint: f.target.crashPoint}
+	first, err := Run(ctx, f.plan, f.target, nil, journal, f.options())
+	if err != nil || first.Result != ResultPartial || len(first.ResumeCommands) != 1 {
+		t.Fatalf("%+v, %v; want partial, with a command to resume", first, err)
+	}
+	if resumed := f.resume(t, journal); resumed.Result != ResultDone || f.offsetOf("full") != 55 {
+		t.Errorf("resumed: %s\n%s", resumed.Result, f.target.state())
+	}
+}
+
+func TestResumeAfterAKillNeverAcceptsALoweredOffset(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*syncRoundFixture)
+		want   int64
+		result string
+	}{
+		"by MirrorMaker 2": {func(f *syncRoundFixture) { f.lower("full") }, 55, ResultDone},
+		"by a consumer": {func(f *syncRoundFixture) {
+			f.target.groups["full"].offsets[tp("a.t", 0)] = *at(31, 3, "")
+		}, 31, ResultPartial},
+		"and the consumers have started": {func(f *syncRoundFixture) {
+			f.lower("full")
+			f.target.groups["full"].members = []string{"app"}
+		}, 30, ResultPartial},
+	} {
+		f := newSyncRoundFixture()
+		f.afterLastWrite(func() { panic(crash{}) })
+		f.plan.SetDigest()
+		journal := &memJournal{crashPoint: f.target.crashPoint}
+		if !crashes(func() { _, _ = Run(t.Context(), f.plan, f.target, nil, journal, f.options()) }) {
+			t.Fatal("the run was not killed")
+		}
+		c.change(f)
+		if out := f.resume(t, journal); out.Result != c.result || f.offsetOf("full") != c.want {
+			t.Errorf("%s: %s, want %s\n%s", name, out.Result, c.result, f.target.state())
+		}
+	}
+}
+
+func TestResumeOfAFinishedRunReportsLowerOffsets(t *testing.T) {
+	for name, change := range map[string]func(*syncRoundFixture){
+		"MirrorMaker 2":    func(f *syncRoundFixture) { f.lower("full") },
+		"a tool":           func(f *syncRoundFixture) { f.target.groups["full"].offsets[tp("a.t", 1)] = *at(2, -1, "") },
+		"a rollback":       func(f *syncRoundFixture) { f.target.groups["full"].offsets[tp("a.t", 0)] = *at(5, 2, "old") },
+		"a deleted offset": func(f *syncRoundFixture) { delete(f.target.groups["full"].offsets, tp("a.t", 0)) },
+	} {
+		f := newSyncRoundFixture()
+		_, journal := f.apply(t)
+		change(f)
+		before := f.target.state()
+		out := f.resume(t, journal)
+		if want := (StateCounts{Written: 5, Differs: 1}); out.Result != ResultPartial || out.Summary.Partitions != want {
+			t.Errorf("%s: %s, %+v; want partial, %+v", name, out.Result, out.Summary.Partitions, want)
+		}
+		if f.target.state() != before {
+			t.Errorf("%s: it wrote:\n%s", name, f.target.state())
+		}
+	}
+}
+
+func TestAnOffsetThatWasAlreadyCorrectIsReportedIfItIsLowered(t *testing.T) {
+	f := newSyncRoundFixture()
+	row := &f.plan.Groups[1].Rows[0]
+	row.Action, row.CurrentCommit = plan.ActionAlreadyCorrect, at(55, -1, "kept")
+	f.target.groups["full"].offsets[tp("a.t", 0)] = *row.CurrentCommit
+	f.afterLastWrite(func() { f.lower("full") })
+	out, journal := f.apply(t)
+	if _, _, err := journal.reopen(t, f.target.crashPoint); err != nil || out.Result != ResultPartial || out.Summary.Partitions.Differs != 1 {
+		t.Errorf("%s, %v\n%s", out.Result, err, f.target.state())
 	}
 }
 
