@@ -92,12 +92,7 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 				remarkOnReplicationLag(out, p)
 			}
 		}
-		for _, f := range errorsWithoutGroup(p) { // an error such as a nonexistent requested group makes the result partial, even if every write succeeded
-			out.Remarks = append(out.Remarks, f.CodeText+": "+f.Cause)
-			if out.Result == apply.ResultDone && out.ChangesOffsets() {
-				out.Result, out.Partial = apply.ResultPartial, true
-			}
-		}
+		judgePlanErrors(p, out)
 		e.judgeShortfalls(p, out)
 	}
 	return &Result{out, j.Path()}, err
@@ -120,6 +115,7 @@ func (e *Executor) Resume(ctx context.Context, j *apply.FileJournal, l *apply.Jo
 	out, err := apply.Resume(ctx, l, t, src, j, opts)
 	if isRollback := l.Header.Command == "rollback"; !isRollback {
 		e.judgeOverwrite(ctx, p, out)
+		judgePlanErrors(p, out)
 		e.judgeShortfalls(p, out)
 	}
 	return &Result{out, j.Path()}, err
@@ -250,6 +246,20 @@ func (e *Executor) writeOptions(ctx context.Context) (apply.Options, context.Can
 	o := e.Options
 	o.ReadContext = reading
 	return o, cancel
+}
+
+// judgePlanErrors makes an outcome partial if the plan has an error such as a requested group that does not exist, even if
+// every offset of the other groups is as planned.
+func judgePlanErrors(p *plan.Plan, out *apply.Outcome) {
+	if out == nil {
+		return
+	}
+	for _, f := range errorsWithoutGroup(p) {
+		out.Remarks = append(out.Remarks, f.CodeText+": "+f.Cause)
+		if out.Result == apply.ResultDone {
+			out.Result, out.Partial = apply.ResultPartial, true
+		}
+	}
 }
 
 // errorsWithoutGroup returns the errors of a plan that belong to none of its groups, such as a requested group that does not exist.
