@@ -126,6 +126,9 @@ func (e *engine) finish() *Outcome {
 		o.DryRun, o.Wrote = true, false
 		return o
 	}
+	if !o.AlreadyCompleted {
+		o.LateSync = e.lateSync()
+	}
 	if e.journalFailure != nil && o.Refusal == nil && !o.Wrote {
 		o.Refusal = e.journalFailure
 	}

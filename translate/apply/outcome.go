@@ -26,6 +26,8 @@ type Outcome struct {
 	Partial bool   `json:"partial"` // Result is "partial"
 	// Overwrite is set if MirrorMaker 2 may replace offsets with ones that skip records.
 	Overwrite *Overwrite `json:"overwrite,omitempty"`
+	// LateSync is set if group offset sync may still lower written offsets. It does not change Result.
+	LateSync plan.LateSync `json:"lateSync,omitzero"`
 	// Shortfalls are what the groups would not get on the target, although the source has it.
 	Shortfalls plan.Shortfalls `json:"shortfalls,omitempty"`
 	// HasOnlyShortfalls is set if the result would be "done" without the open ones.

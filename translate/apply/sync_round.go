@@ -145,3 +145,17 @@ func (e *engine) rewrite(ctx context.Context, js []*groupJob) {
 		}
 	}
 }
+
+// lateSync narrows the plan's risk to the offsets that were written. MirrorMaker 2 may have committed a due checkpoint before the
+// write, and it cannot commit to a group that has members.
+func (e *engine) lateSync() plan.LateSync {
+	duplicates := map[string]int64{}
+	for _, j := range e.jobs {
+		for _, p := range j.rows {
+			if p.state == StateWritten && !p.moved && len(j.members) == 0 {
+				duplicates[j.group] += p.plan.LateSyncDuplicates(p.before)
+			}
+		}
+	}
+	return e.plan.LateSync(func(g *plan.Group) int64 { return duplicates[g.TargetGroup] })
+}

@@ -320,3 +320,23 @@ func TestAnOffsetThatMirrorMakerRaisesToThePlannedOneIsNoFault(t *testing.T) {
 		t.Errorf("%s, %+v; want done, %+v", out.Result, out.Summary.Partitions, want)
 	}
 }
+
+func TestTheOutcomeCountsWhatALateSyncMayStillLower(t *testing.T) {
+	for name, c := range map[string]struct {
+		prepare func(*syncRoundFixture)
+		want    int64
+	}{
+		"its commits have yet to come": {func(*syncRoundFixture) {}, (40 - 30) + (55 - 30) + (65 - 30)},
+		"one came before the write":    {func(f *syncRoundFixture) { f.lower("half") }, (40 - 30) + (55 - 30)},
+		"one came after the write":     {func(f *syncRoundFixture) { f.afterLastWrite(func() { f.lower("full") }) }, (40 - 30) + (65 - 30)},
+	} {
+		f := newSyncRoundFixture()
+		for i := range f.plan.Groups {
+			f.plan.Groups[i].Rows[0].DueCheckpoints = []int64{30}
+		}
+		c.prepare(f)
+		if out, _ := f.apply(t); out.Result != ResultDone || out.LateSync.MaxDuplicates != c.want {
+			t.Errorf("%s: %s, %+v; want done, with up to %d", name, out.Result, out.LateSync, c.want)
+		}
+	}
+}

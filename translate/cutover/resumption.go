@@ -29,6 +29,7 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *
 	changed, reason := r.changedOffsets(p, v, known)
 	r.recordIncident(history.ChangedOffsets, changed, reason)
 	r.recordJoined(v)
+	r.narrowLateSync(p)
 	return cmp.Or(r.recordCommitsToNewTopics(waiting), r.recordProgress(waiting, v, watch))
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -73,6 +74,9 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 		r.recordWrite(p, log.last)
 		r.move.Shortfalls = slices.Concat(r.move.Shortfalls.WholeGroups(), result.Outcome.Shortfalls)
 		discountUnwritten(r.move, p, result.Outcome)
+		if !r.move.IsDrill() {
+			r.move.SetLateSync(history.LateSync{LateSync: result.Outcome.LateSync, Journal: result.JournalPath})
+		}
 		return true, r.save()
 	}
 

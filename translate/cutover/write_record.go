@@ -15,6 +15,7 @@ import (
 func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
 	r.writtenAt = r.Now()
+	m.LateSync = history.LateSync{} // of an earlier write
 	m.Times.Written = r.history.NextTime(r.writtenAt)
 	m.PlanDigest = p.Digest
 	m.Offsets = totalOffsets(p)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -185,4 +186,23 @@ func (r *runner) maySyncUndoWrite(p *plan.Plan) bool {
 		moved := r.move.Group(g.Group)
 		return moved != nil && !moved.HasRun() && g.Persistence.IsOnlyRaised()
 	})
+}
+
+// narrowLateSync follows a verification, which has found whatever MirrorMaker 2 has lowered so far. The risk remains
+// only for groups that have neither started nor been written again, and only while the round can still be under way.
+func (r *runner) narrowLateSync(p *plan.Plan) {
+	late := r.move.LateSync
+	if late.IsZero() {
+		return
+	}
+	hasRoundEnded := r.Now().Sub(cmp.Or(r.writtenAt, r.move.Times.Written)) >= late.Wait()
+	wasAtRisk := lists.Set(late.Groups)
+	late.LateSync = p.LateSync(func(g *plan.Group) int64 {
+		moved := r.move.Group(g.Group)
+		if hasRoundEnded || !wasAtRisk[g.TargetGroup] || moved == nil || !r.awaits(moved) || sorted.Contains(r.rewritten, g.Group) {
+			return 0
+		}
+		return g.LateSyncDuplicates()
+	})
+	r.move.SetLateSync(late)
 }

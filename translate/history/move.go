@@ -59,6 +59,8 @@ type Move struct {
 	Comparison  *Comparison   `json:"comparison,omitempty"`
 	// Shortfalls are what the groups do not get on the target, as known at the write. They are informational.
 	Shortfalls plan.Shortfalls `json:"shortfalls,omitempty"`
+	// LateSync is informational too. Offsets.MaxDuplicates includes it; see SetLateSync.
+	LateSync LateSync `json:"lateSync,omitzero"`
 
 	// Exported and Replay are about the records that a failover has left behind. History.LeftBehind combines them with
 	// what the failback has found.

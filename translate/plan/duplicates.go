@@ -17,7 +17,7 @@ func (d *DuplicateTotals) Add(r *Row) {
 		d.UncountedLag += lag
 		return
 	}
-	d.Min, d.Max = d.Min+r.Duplicates, d.Max+max(r.Duplicates, r.MaxDuplicates)
+	d.Min, d.Max = d.Min+r.Duplicates, d.Max+max(r.Duplicates, r.MaxDuplicates)+r.LateSyncDuplicates(r.CurrentCommit)
 }
 
 func (d *DuplicateTotals) AddAll(other DuplicateTotals) {

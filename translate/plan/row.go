@@ -73,6 +73,8 @@ type Row struct {
 	Sync              *SyncRef          `json:"sync,omitempty"`
 	MM2Offset         *int64            `json:"mm2Expected,omitempty"` // MirrorMaker 2's own translation
 	NoMM2OffsetReason string            `json:"mm2Why,omitempty"`
+	// DueCheckpoints lie between CurrentCommit and TargetOffset, and group offset sync may be about to commit them; see LateSync.
+	DueCheckpoints []int64 `json:"dueCheckpoints,omitempty"`
 	// Unknown says why a field of this Row could not be determined. Its keys are JSON field names: before, mm2Expected, skipped,
 	// notMirrored. A nil field that is not listed here is known to have no value.
 	Unknown map[string]string `json:"unknown,omitempty"`

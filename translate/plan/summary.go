@@ -40,7 +40,7 @@ func (s *Summary) Add(g *Group) {
 				s.AlreadyCorrect++
 			}
 			s.Duplicates += r.Duplicates
-			s.MaxDuplicates += r.MaxDuplicates
+			s.MaxDuplicates += r.MaxDuplicates + r.LateSyncDuplicates(r.CurrentCommit)
 			s.Skipped += r.Skipped
 			s.DeletedOnTarget += r.DeletedOnTarget
 			s.Unreplicated += r.Unreplicated

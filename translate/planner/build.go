@@ -24,6 +24,7 @@ func Build(d *Draft, answers []TranslationResult, tool finding.ToolInfo) *plan.P
 	for _, g := range d.groups {
 		g.group.Persistence = d.forecastOverwrite(g)
 		d.markSyncedCheckpoints(g)
+		d.markDueCheckpoints(g)
 		p.NeedsRelease = p.NeedsRelease || slices.ContainsFunc(g.rows, (*rowDraft).needsRelease)
 		g.group.Rows = g.finalRows()
 		p.Groups = append(p.Groups, g.group)

@@ -221,6 +221,9 @@ func checkInvariants(t testing.TB, p *plan.Plan) {
 			if r.Action == plan.ActionCommit || r.Action == plan.ActionAlreadyCorrect { // an already correct offset has the same impact on consumers
 				s.Duplicates += r.Duplicates
 				s.MaxDuplicates += r.MaxDuplicates
+				if len(r.DueCheckpoints) > 0 {
+					s.MaxDuplicates += *r.TargetOffset - slices.Min(r.DueCheckpoints)
+				}
 				s.Skipped += r.Skipped
 				s.DeletedOnTarget += r.DeletedOnTarget
 				s.Unreplicated += r.Unreplicated

@@ -31,12 +31,10 @@ func (x *rowDraft) skippingCommit() *plan.SkippingCommit {
 	}
 	c := plan.SkippingCommit{Topic: r.TargetTopic, Partition: r.Partition, Planned: *r.TargetOffset}
 	checkpoint, exists := x.checkpoint.Value()
-	// MirrorMaker 2 translates only the group's own commit, and only under the group's own id.
-	awaitsCheckpoint := r.MM2Offset != nil && r.SourceOrigin == plan.FromCommit && x.groupID() == x.owner.group.TargetGroup
 	switch {
 	case exists && x.isUnsafeAt(checkpoint.Downstream):
 		c.Offset, c.IsCheckpointed = checkpoint.Downstream, true
-	case awaitsCheckpoint && x.isUnsafeAt(*r.MM2Offset):
+	case x.awaitsCheckpoint() && x.isUnsafeAt(*r.MM2Offset):
 		c.Offset = *r.MM2Offset
 	default:
 		return nil

@@ -21,7 +21,7 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	t := &printer{plan: o.AppliedPlan, Printer: term.Printer{Screen: o.Screen}, opts: o}
 	verdict, steps := resultVerdicts[out.Result], t.stepsAfterWrite(out)
 	hasChanged := out.AlreadyCompleted && countChangedSinceWrite(out) > 0
-	if out.Result == apply.ResultDone && (out.Caveat != "" || hasChanged || len(steps) > 0 && !t.isFailover()) {
+	if out.Result == apply.ResultDone && (caveatOf(out) != "" || hasChanged || len(steps) > 0 && !t.isFailover()) {
 		verdict.style = term.StyleWarning
 	}
 	if isPlainSuccess(out) {
@@ -42,9 +42,9 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	t.writeRewind(o.RewindCommand)
 	if isAlternative := t.lastLabel != ""; isAlternative {
 		t.writeOffer(term.LabelOr, "To undo this:", out.RollbackCommands...)
-		t.writeVerifyCommand()
+		t.writeVerifyCommand(out)
 	} else {
-		t.writeVerifyCommand()
+		t.writeVerifyCommand(out)
 		t.writeOffer(term.LabelNote, "To undo this:", out.RollbackCommands...)
 	}
 	t.outcomeRemarks(out)
@@ -61,8 +61,13 @@ func (t *printer) beginActionsOf(out *apply.Outcome) {
 	}
 }
 
-func (t *printer) writeVerifyCommand() {
-	if command := t.opts.VerifyCommand; command != "" {
+func (t *printer) writeVerifyCommand(out *apply.Outcome) {
+	switch command := t.opts.VerifyCommand; {
+	case !out.LateSync.IsZero() && command != "":
+		t.writeOffer(term.LabelVerify, t.sentence(DescribeLateSync(out.LateSync))+" "+lateSyncAdvice, command)
+	case !out.LateSync.IsZero():
+		t.note(DescribeLateSync(out.LateSync))
+	case command != "":
 		t.writeCommand(t.margin(term.LabelVerify), term.Margin, command)
 	}
 }
@@ -178,8 +183,8 @@ func (t *printer) successText(out *apply.Outcome) string {
 	if !t.opts.IsPlanShown {
 		text += labeledCounts{{counts.AlreadyCorrect, t.keptLabelOfOutcome(counts.AlreadyCorrect)}}.String()
 	}
-	if out.Caveat != "" {
-		text += ", but " + out.Caveat
+	if caveat := caveatOf(out); caveat != "" {
+		text += ", but " + caveat
 	}
 	return text
 }
@@ -279,8 +284,8 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 		return "nothing to write " + where
 	case out.Command == "rollback":
 		return groupsAre(len(out.Groups)) + " rolled back " + where
-	case out.Caveat != "":
-		where += ", but " + out.Caveat
+	case caveatOf(out) != "":
+		where += ", but " + caveatOf(out)
 	}
 	return "the offsets of " + finding.CountWithNoun(len(out.Groups), "group") + " are as planned " + where
 }

@@ -347,6 +347,7 @@ func (t *printer) writeTotals(shown []groupRow) {
 	if t.opts.Verbose || !showsAllDuplicates(p, shown, &all) {
 		t.note("Duplicates: " + duplicatesText(p, &all))
 	}
+	t.noteLateSync()
 	if others := (labeledCounts{{s.Refused, "refused"}, {s.LeftUnchanged, "left unchanged"}}).String(); others != "" {
 		t.note("Offsets that these counts leave out: " + strings.TrimPrefix(others, ", "))
 	}

@@ -174,7 +174,12 @@ func (a *Run) textOptions(screen term.Screen, p *plan.Plan, out *apply.Outcome) 
 
 // verifyCommand returns the command that confirms written offsets, or "" if diagnose does not cover the flow. It needs the
 // journal: an exact offset lies above what offset syncs can confirm, so diagnose alone would call it unknown.
+// If MirrorMaker 2 may still lower the offsets, it is translate verify, which can wait for that.
 func (a *Run) verifyCommand(p *plan.Plan, out *apply.Outcome) string {
+	verify := slices.Concat([]string{"mm2doctor", "translate", "verify", out.Journal}, a.ClusterArgs)
+	if !out.LateSync.IsZero() && out.Journal != "" {
+		return cmdline.ShellLine(append(verify, "--after", out.LateSync.AfterFlag()))
+	}
 	isWritten := out.Wrote && out.Result == apply.ResultDone && out.Command != "rollback" && out.Journal != ""
 	isAlongFlow := p.Direction != "reverse" && !p.From.Lost && !a.sourceLost && !p.Options.ByContent
 	renamesGroups := slices.ContainsFunc(p.Groups, func(g plan.Group) bool { return g.TargetGroup != g.Group })
@@ -183,7 +188,7 @@ func (a *Run) verifyCommand(p *plan.Plan, out *apply.Outcome) string {
 		return ""
 	}
 	if slices.ContainsFunc(p.Groups, isSetWithoutSourceCommit) {
-		return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "translate", "verify", out.Journal}, a.ClusterArgs))
+		return cmdline.ShellLine(verify)
 	}
 	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "diagnose", out.Journal}, a.ClusterArgs, groupArgs(out, a.Groups)))
 }

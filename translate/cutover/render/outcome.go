@@ -7,6 +7,7 @@ import (
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	planrender "github.com/mm2doctor/mm2doctor/translate/render"
 )
 
 func outcomeFields(m *history.Move, o Options) []layout.Field {
@@ -30,7 +31,7 @@ func outcomeFieldsWith(m *history.Move, incidents []history.Incident, measure me
 	case m.IsDrill():
 		return append(fields, drillFields(m, o)...)
 	}
-	return slices.Concat(fields, shortfallFields(m), measure(m, o), standbyFields(m, o))
+	return slices.Concat(fields, shortfallFields(m), lateSyncFields(m), measure(m, o), standbyFields(m, o))
 }
 
 // shortfallFields say what the groups do not get on the target, although the source had it when they moved.
@@ -43,6 +44,18 @@ func shortfallFields(m *history.Move) (fields []layout.Field) {
 		fields = append(fields, layout.Field{Label: "warning", Text: text})
 	}
 	return fields
+}
+
+func lateSyncFields(m *history.Move) []layout.Field {
+	late := m.LateSync
+	if late.IsZero() {
+		return nil
+	}
+	return []layout.Field{{
+		Label:   "note",
+		Text:    planrender.DescribeLateSync(late.LateSync) + ". To rule that out, run this before you start these groups:",
+		Command: fmt.Sprintf("mm2doctor translate verify %s --after %s", finding.ShellQuote(late.Journal), late.AfterFlag()),
+	}}
 }
 
 func allMeasurements(m *history.Move, o Options) (fields []layout.Field) {

@@ -54,7 +54,7 @@ func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.L
 // describePlannedDuplicates gives no limit for what was consumed after a state file was saved. The only one is the whole
 // lag, which is far above the truth.
 func describePlannedDuplicates(sum *history.Offsets, target string) string {
-	known := planrender.FormatRange(sum.Duplicates, sum.MaxDuplicates)
+	known := planrender.FormatRange(sum.Duplicates, max(sum.MaxDuplicates, sum.DuplicateParts.Max)) // the latter has a late sync
 	more := sum.MaxUnrecordedDuplicates
 	switch {
 	case !sum.DuplicateParts.AreCounted():
