@@ -14,12 +14,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// These say how far this machine's clock may be ahead of a broker's before a recent commit looks old.
-const (
-	clockAllowance = flow.MaxClockSkewMs * time.Millisecond
-	// standaloneClockAllowance is generous, because only its commits show that a consumer which uses assign() runs.
-	standaloneClockAllowance = 10 * time.Minute
-)
+// minCommitAge is how old a commit must look. Its time is by a broker's clock, which no request reports and which may be far
+// behind. So a commit that looks recent is a reason to wait, but one that looks old is no reason to skip the wait: that takes
+// evidence of who made it.
+const minCommitAge = apply.DefaultQuietPeriod + flow.MaxClockSkewMs*time.Millisecond
 
 // areGroupsQuiet reports whether the commit times in both clusters' __consumer_offsets show that the target groups, and the groups
 // that they come from, have had no consumer for the default quiet period. It is false if anything cannot be read.
@@ -69,12 +67,11 @@ func (t commitTimes) haveMembersLeftSource(id string) bool {
 	}
 	return !slices.ContainsFunc(g.Offsets.OrZero(), func(commit snapshot.CommittedOffset) bool {
 		mayBeOfMember := committer.AuthorOf(flow.CommitEvidence(&g, commit, nil)).MayBe(committer.Member)
-		return !mayBeOfMember || !t.isOld(commit, clockAllowance)
+		return !mayBeOfMember || !t.looksOld(commit)
 	})
 }
 
-// isUnusedOnTarget reports whether the group has had no commit on the target lately. MirrorMaker 2's count too, because it
-// replaces the commit of a consumer that is behind the checkpoint, and so hides that consumer.
+// isUnusedOnTarget reports whether the group has only commits on the target that no running consumer can have made or caused.
 func (t commitTimes) isUnusedOnTarget(planned *plan.Group) bool {
 	found := flow.LookupGroup(t.target, planned.TargetGroup)
 	g := found.OrZero()
@@ -88,15 +85,24 @@ func (t commitTimes) isUnusedOnTarget(planned *plan.Group) bool {
 				evidence.Sync.Checkpoints = append(evidence.Sync.Checkpoints, *row.MM2Offset)
 			}
 		}
-		allowance := standaloneClockAllowance
-		if committer.AuthorOf(evidence).Is(committer.MirrorMaker) {
-			allowance = clockAllowance
-		}
-		// Earlier commits that are unlike MirrorMaker 2's show a consumer whatever the clocks say.
-		return commit.Series.IsOfConsumer() || !t.isOld(commit, allowance)
+		isExplained := isOfFormerMember(evidence) || isOfSyncAlone(evidence, commit)
+		return !isExplained || !t.looksOld(commit)
 	})
 }
 
-func (t commitTimes) isOld(commit snapshot.CommittedOffset, allowance time.Duration) bool {
-	return commit.Time > 0 && t.readAt.Sub(time.UnixMilli(commit.Time)) >= apply.DefaultQuietPeriod+allowance
+// isOfFormerMember reports whether a commit precedes the moment at which its group became empty. The coordinator has stamped
+// both, so its clock need not be right.
+func isOfFormerMember(c committer.Commit) bool {
+	return !c.Group.HasMembers && c.Time <= c.Group.Since && committer.AuthorOf(c).Is(committer.Member)
+}
+
+// isOfSyncAlone reports whether MirrorMaker 2 made a commit, and no other client committed shortly before it. MirrorMaker 2
+// replaces the commit of a consumer that is behind the checkpoint, and so hides that consumer. The earlier commits are
+// known only for a group that has never had members.
+func isOfSyncAlone(c committer.Commit, commit snapshot.CommittedOffset) bool {
+	return committer.AuthorOf(c).Is(committer.MirrorMaker) && !c.Group.HadMembers && commit.Series == nil
+}
+
+func (t commitTimes) looksOld(commit snapshot.CommittedOffset) bool {
+	return commit.Time > 0 && t.readAt.Sub(time.UnixMilli(commit.Time)) >= minCommitAge
 }

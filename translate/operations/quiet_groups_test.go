@@ -60,7 +60,9 @@ func TestNobodyMayHaveCommittedLatelyOnTheTarget(t *testing.T) {
 		"a consumer without leader epochs":  {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Second)}, false},
 		"with a clock that is minutes off":  {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(5 * time.Minute)}, false},
 		"with a clock that is hours off":    {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Hour), Series: series}, false},
-		"a tool, long ago":                  {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Hour)}, true},
+		"a tool, or a slow clock":           {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1, Time: ago(time.Hour)}, false},
+		"one commit, by a slow clock":       {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: 0, Time: ago(20 * time.Minute)}, false},
+		"MirrorMaker 2 hides one commit":    {snapshot.CommittedOffset{Offset: 505, LeaderEpoch: -1, Time: ago(time.Hour), Series: &snapshot.CommitSeries{Count: 1}}, false},
 		"at an unknown time":                {snapshot.CommittedOffset{Offset: 300, LeaderEpoch: -1}, false},
 	} {
 		c.commit.Topic = "a.orders"
@@ -71,5 +73,25 @@ func TestNobodyMayHaveCommittedLatelyOnTheTarget(t *testing.T) {
 	}
 	if unread := flow.ClusterByAlias(&snapshot.Snapshot{}, "b"); (commitTimes{target: unread}).isUnusedOnTarget(planned) {
 		t.Error("a group counts as unused on a cluster that was not read")
+	}
+}
+
+func TestOnlyTheCommitsOfFormerMembersSaveTheWaitWhereAGroupHasRun(t *testing.T) {
+	planned := &plan.Group{TargetGroup: "billing", Rows: []plan.Row{{TargetTopic: "a.orders", MM2Offset: new(int64(505))}}}
+	for name, c := range map[string]struct {
+		emptySince int64
+		commit     snapshot.CommittedOffset
+		want       bool
+	}{
+		"before they left":               {ago(time.Hour), snapshot.CommittedOffset{Offset: 300, Time: ago(2 * time.Hour)}, true},
+		"after they left":                {ago(2 * time.Hour), snapshot.CommittedOffset{Offset: 300, Time: ago(time.Hour)}, false},
+		"it is unknown when they left":   {0, snapshot.CommittedOffset{Offset: 300, Time: ago(time.Hour)}, false},
+		"MirrorMaker 2 may hide another": {ago(2 * time.Hour), snapshot.CommittedOffset{Offset: 505, LeaderEpoch: -1, Time: ago(time.Hour)}, false},
+	} {
+		c.commit.Topic = "a.orders"
+		target := clusterWithCommit(snapshot.Group{ProtocolType: "consumer", StateSince: c.emptySince}, c.commit)
+		if got := (commitTimes{target: target, readAt: timesReadAt}).isUnusedOnTarget(planned); got != c.want {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
 	}
 }
