@@ -187,7 +187,7 @@ func (a *Run) verifyCommand(p *plan.Plan, out *apply.Outcome) string {
 	if !isWritten || !isAlongFlow || renamesGroups || !hasConfiguration {
 		return ""
 	}
-	if slices.ContainsFunc(p.Groups, isSetWithoutSourceCommit) {
+	if slices.ContainsFunc(p.Groups, isSetWithoutSourceCommit) || slices.ContainsFunc(p.Groups, isSetWithoutCheckpoints) {
 		return cmdline.ShellLine(verify)
 	}
 	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "diagnose", out.Journal}, a.ClusterArgs, groupArgs(out, a.Groups)))

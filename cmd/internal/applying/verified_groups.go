@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -38,4 +39,11 @@ func groupArgs(out *apply.Outcome, typed []string) (args []string) {
 func isSetWithoutSourceCommit(g plan.Group) bool {
 	hasCommit := func(row plan.Row) bool { return row.SourceCommit != nil && row.SourceOrigin != plan.FromFile }
 	return g.Action == plan.ActionCommit && !slices.ContainsFunc(g.Rows, hasCommit)
+}
+
+// isSetWithoutCheckpoints reports whether the plan sets a share or streams group. MirrorMaker 2 does not see those, so a
+// diagnosis of its work does not confirm their offsets.
+func isSetWithoutCheckpoints(g plan.Group) bool {
+	kind := kafka.GroupType(g.Type)
+	return g.Action == plan.ActionCommit && (kind == kafka.TypeShare || kind == kafka.TypeStreams)
 }
