@@ -25,13 +25,6 @@ const (
 // target range whose records are not yet matched one to one with source records. A stream that an earlier round began
 // goes on at the target offset streamedTo, and explore returns where it has got to.
 func (s *Survey) explore(needed proof.Range, streamedTo int64) int64 {
-	gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(g gap) bool {
-		isNeeded := g.Intersect(needed).Len() > 0 || g.Len() == 0 && needed.Start <= g.Start && g.Start < needed.End
-		// A later gap matters too if replication went back there to below a committed offset. The source may have been
-		// truncated, which would make the earlier offset syncs wrong.
-		castsDoubt := g.isRewind() && g.Start >= needed.End && g.origins.End < s.highestCommit
-		return !isNeeded && !castsDoubt || g.isSettled
-	})
 	stream := func([]gap, proof.Range) {
 		var hasCompared bool
 		if streamedTo, hasCompared, s.err = s.stream(needed, streamedTo); hasCompared {
@@ -40,9 +33,20 @@ func (s *Survey) explore(needed proof.Range, streamedTo int64) int64 {
 	}
 	// A stream ends at the first gap that cannot be passed, and stores that in the ledger. So readSecondPasses comes before it,
 	// and rules out that such a gap is only a restart of the replicator.
-	s.takeFirstStep(gaps, needed, s.compareAtEpochStarts, s.compareIfSmall, s.narrowSuspicious, s.findPairAtLogStart,
+	s.takeFirstStep(s.gapsIn(needed), needed, s.compareAtEpochStarts, s.compareIfSmall, s.narrowSuspicious, s.findPairAtLogStart,
 		s.compareIfAffordable, s.readSecondPasses, stream, s.followSequence, s.sample, s.identify)
 	return streamedTo
+}
+
+// gapsIn returns the gaps that must still be explained in order to pass a target range.
+func (s *Survey) gapsIn(needed proof.Range) []gap {
+	return slices.DeleteFunc(slices.Clone(s.account.gaps), func(g gap) bool {
+		isNeeded := g.Intersect(needed).Len() > 0 || g.Len() == 0 && needed.Start <= g.Start && g.Start < needed.End
+		// A later gap matters too if replication went back there to below a committed offset. The source may have been
+		// truncated, which would make the earlier offset syncs wrong.
+		castsDoubt := g.isRewind() && g.Start >= needed.End && g.origins.End < s.highestCommit
+		return !isNeeded && !castsDoubt || g.isSettled
+	})
 }
 
 // takeFirstStep tries the steps in order, and stops after the first that has read anything, or has failed.
@@ -191,14 +195,18 @@ func (s *Survey) narrowSuspicious(gaps []gap, _ proof.Range) {
 	const mostPerRound = 32
 	narrowed := 0
 	for _, g := range gaps {
-		isSuspicious := g.isRefused || g.isRewind() || s.hasUnexplainedSurplus(g) && !s.IgnoresTargetOnly || s.hasDoubtfulRecords(g)
-		if isSuspicious && s.narrow(g) {
+		if s.isSuspicious(g) && s.narrow(g) {
 			narrowed++
 		}
 		if g.isRefused || narrowed == mostPerRound || s.err != nil {
 			return
 		}
 	}
+}
+
+// isSuspicious reports whether g cannot be the result of replicating each record once and in order.
+func (s *Survey) isSuspicious(g gap) bool {
+	return g.isRefused || g.isRewind() || s.hasUnexplainedSurplus(g) && !s.IgnoresTargetOnly || s.hasDoubtfulRecords(g)
 }
 
 // hasDoubtfulRecords reports whether the unmatched target range g could only be explained as copies of source records
