@@ -22,6 +22,7 @@ func (r *pageRead) awaitTurn(ctx context.Context, n node, wave []int) (fetchTurn
 	defer r.c.waits.begin()()
 	wanted := lists.Sum(wave, func(i int) int64 { return int64(r.queries[i].MaxBytes) })
 	endWait := r.c.heldBack.begin()
+	r.c.reviewQuotaIfThrottled(ctx, n.id)
 	permit, err := r.c.pacer.awaitPermit(ctx, n.id, userFetch, wanted)
 	endWait()
 	if err != nil {
@@ -70,6 +71,9 @@ func (r *pageRead) exchange(ctx context.Context, n node, turn fetchTurn, buf []b
 // long it has waited for that.
 func (c *Client) fetchInternal(ctx context.Context, n node, kind fetchKind, req *kmsg.FetchRequest, buf []byte) ([]byte, time.Duration, error) {
 	begun, endWait := time.Now(), c.waits.begin()
+	if kind != firstInternalFetch {
+		c.reviewQuotaIfThrottled(ctx, n.id)
+	}
 	permit, err := c.pacer.awaitPermit(ctx, n.id, kind, int64(req.MaxBytes))
 	endWait()
 	waited := time.Since(begun)

@@ -11,8 +11,8 @@ import (
 )
 
 // Pacer decides when and how much may be fetched from one cluster, and counts it. The clients of a cluster share one.
-// Every fetch gives way to a broker's quota. The rate limit is only for users' records, because no answer is possible
-// without the internal topics.
+// Every fetch gives way to a broker's quota, unless that is mm2doctor's own. The rate limit is only for users' records,
+// because no answer is possible without the internal topics.
 type Pacer struct {
 	note                    func(text string)
 	limitNote, throttleNote sync.Once
@@ -24,6 +24,7 @@ type Pacer struct {
 	mu      sync.Mutex
 	alias   string
 	bucket  tokenBucket
+	quota   ownQuota
 	brokers map[int32]*brokerPace
 }
 
@@ -138,7 +139,7 @@ func (p *Pacer) tryPermit(b *brokerPace, kind fetchKind, wanted int64) (fetchPer
 	case limit.isEmpty(now):
 		return fetchPermit{}, &p.limitWaits
 	}
-	bytes := min(wanted, limit.fetchBytes(), b.slowdown.fetchBytes())
+	bytes := min(wanted, limit.fetchBytes(), b.slowdown.fetchBytes(), p.quota.fetchBytes())
 	limit.take(bytes, now)
 	b.slowdown.bucket.take(bytes, now)
 	return fetchPermit{kind: kind, broker: b, bytes: bytes, issuedAt: now}, nil
@@ -179,6 +180,8 @@ func (p *Pacer) settle(permit fetchPermit, cost fetchCost) {
 	s.received.add(cost.bytes, now)
 	if cost.throttle > 0 {
 		s.pause(cost.throttle, now)
+	}
+	if mayBeShared := p.quota.bytesPerSecond == 0; cost.throttle > 0 && mayBeShared {
 		s.cut(permit.bytes, permit.issuedAt, now)
 	}
 }
@@ -192,6 +195,13 @@ func (p *Pacer) noteLimit() {
 }
 
 func (p *Pacer) noteThrottle() {
+	p.mu.Lock()
+	isOwn := p.quota.bytesPerSecond > 0
+	p.mu.Unlock()
+	if isOwn {
+		p.note(fmt.Sprintf("reading from cluster %q has reached mm2doctor's own quota", p.name()))
+		return
+	}
 	p.note(fmt.Sprintf("a quota on cluster %q throttles mm2doctor, which now reads more slowly. "+
 		"If MirrorMaker 2 shares that quota, see mm2doctor explain limits", p.name()))
 }

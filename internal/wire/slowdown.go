@@ -78,13 +78,16 @@ func (s *slowdown) cut(asked int64, sentAt, now time.Time) {
 func (s *slowdown) recoverUntil(now time.Time) {
 	elapsed := now.Sub(s.cutAt)
 	if elapsed >= s.recovery {
-		s.halvedRate, s.halvedSize, s.bucket = 0, 0, tokenBucket{}
+		s.end()
 		return
 	}
 	regained := float64(s.halvedRate) / 2 * elapsed.Seconds() / s.recovery.Seconds()
 	s.bucket.take(0, now) // the time so far counts at the old rate
 	s.bucket.limit.BytesPerSecond = s.halvedRate + int64(regained)
 }
+
+// end lifts the limits on rate and size. A pause that the broker has demanded remains.
+func (s *slowdown) end() { s.halvedRate, s.halvedSize, s.bucket = 0, 0, tokenBucket{} }
 
 func (s *slowdown) mustWait(now time.Time) bool {
 	return now.Before(s.pausedUntil) || s.bucket.isEmpty(now)
