@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // ReadBudget limits how much is read from user topics, across both clusters. Zero means unlimited. Offset syncs and log end offsets do not
@@ -20,6 +21,8 @@ type ReadBudget struct {
 	Time              time.Duration
 	// HeldBack is how long fetches may wait for the rate limit or a quota, for a caller that goes on in its next round.
 	HeldBack time.Duration
+	// IsProofRequired is set if an assumed offset would be refused. Proofs may then wait for a quota during all of Time.
+	IsProofRequired bool
 
 	spent int64 // bytes already used by an earlier call, such as FindTargetTopics
 }
@@ -31,6 +34,8 @@ type budgetTracker struct {
 	spare    atomic.Int64 // bytes of their shares that finished searches have not used
 	timedOut atomic.Bool
 	searches *admission
+	// isQuotaShort is set if proofs were left out or ended because a quota makes them too slow.
+	isQuotaShort atomic.Bool
 
 	// heldBackBefore has, for each cluster's client, how long its fetches had waited before this budget.
 	heldBackBefore map[*wire.Client]time.Duration
@@ -47,6 +52,42 @@ func (b ReadBudget) newTracker(partitions int) *budgetTracker {
 
 // watchWaitsOf makes a client's waits from now on count towards ReadBudget.HeldBack.
 func (b *budgetTracker) watchWaitsOf(c *wire.Client) { b.heldBackBefore[c] = c.HeldBack() }
+
+// wasHeldBack reports whether a fetch has had to wait for the rate limit or a quota.
+func (b *budgetTracker) wasHeldBack() bool {
+	for c, before := range b.heldBackBefore {
+		if c.HeldBack()-before >= notableWait {
+			return true
+		}
+	}
+	return false
+}
+
+// notableWait is far more than it takes to get a fetch's turn if nothing holds it back.
+const notableWait = 500 * time.Millisecond
+
+// measureThrottling returns a function that says how long fetches have waited for a quota since this call, on the cluster
+// where that was longest.
+func (b *budgetTracker) measureThrottling() func() time.Duration {
+	before := map[*wire.Client]time.Duration{}
+	for c := range b.heldBackBefore {
+		before[c] = c.Throttled()
+	}
+	return func() (longest time.Duration) {
+		for c := range before {
+			longest = max(longest, c.Throttled()-before[c])
+		}
+		return longest
+	}
+}
+
+func (b *budgetTracker) use() planner.BudgetUse {
+	return planner.BudgetUse{
+		SpentBytes:  b.spent.Load(),
+		MaxBytes:    b.limits.Bytes,
+		IsTimeShort: b.timedOut.Load() || b.isQuotaShort.Load(),
+	}
+}
 
 // readable is left, or less if the rate limit would use up the time first.
 func (b *budgetTracker) readable() int64 {
@@ -99,8 +140,13 @@ func (b *budgetTracker) withHalfTime(ctx context.Context) (context.Context, cont
 
 // afterPartOfTime calls do when 1/parts of the time has passed, unless ctx ends first.
 func (b *budgetTracker) afterPartOfTime(ctx context.Context, parts time.Duration, do func()) {
+	whenUsedUp(ctx, func() time.Duration { return b.timeLeft(parts) }, do)
+}
+
+// whenUsedUp calls do when no time is left, unless ctx ends first. The time must not run faster than the clock.
+func whenUsedUp(ctx context.Context, timeLeft func() time.Duration, do func()) {
 	const shortestSleep = 5 * time.Millisecond
-	for left := b.timeLeft(parts); left > 0; left = b.timeLeft(parts) {
+	for left := timeLeft(); left > 0; left = timeLeft() {
 		select {
 		case <-ctx.Done():
 			return

@@ -231,6 +231,9 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	}
 	o.KeepsProgress = l.opts.KeepsProgress
 	o.MayCompare = func(from, to int64) bool { return o.FitsShare(from, to) && l.takeComparisonBytes(sizeOf(from, to)) }
+	if l.provesLast(p) {
+		o.PutsOffProof = func(from, to int64) bool { return l.putsOffProof(p, sizeOf(from, to), m.left) }
+	}
 	o.BeforeLargeRead = func() {
 		if !isLarge {
 			m.memory.exemptFromSharedLimit()
@@ -259,7 +262,9 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 		return
 	}
 	l.accountForBounds(finder, found.at)
-	p.unreadBytes = 0
+	if p.unreadBytes = p.putOffBytes; p.putOffBytes > 0 {
+		p.putOff = append(p.putOff, found.at...)
+	}
 	for n, i := range found.at {
 		a := &l.answers[i]
 		a.UnreadBytes = sizeOf(a.RecordMatch.Unread.Source, a.RecordMatch.Unread.Target)

@@ -63,7 +63,7 @@ func TestCheapestPartitionsAreComparedFirst(t *testing.T) {
 			l.pairs = append(l.pairs, &partitionPair{unreadBytes: megabytes << 20})
 		}
 		var got []int64
-		for _, p := range l.affordablePairs() {
+		for _, p := range l.affordablePairs(noLimit) {
 			got = append(got, p.unreadBytes>>20)
 		}
 		if !slices.Equal(got, want) {

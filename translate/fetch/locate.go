@@ -76,6 +76,7 @@ type locator struct {
 	pool       recordPool
 	storedLogs map[planner.ClusterPartition]*storedLog
 	stats      Stats
+	isProving  bool // the searches have ended, and the rest of the read budget goes to proofs
 	// storedTranslations has, by index into positions, what the state file proves for the offsets that are searched.
 	storedTranslations map[int]*search.Translation
 	// consumedLost has, by index into positions, the number of offsets that a group had consumed and the source then
@@ -192,7 +193,7 @@ func translateOnce(
 	l.estimateMissingImpacts()
 	if l.budget != nil {
 		for i := range l.answers {
-			l.answers[i].SpentBytes = l.budget.spent.Load()
+			l.answers[i].Budget = l.budget.use()
 		}
 	}
 	return l.answers, l.stats, nil

@@ -36,6 +36,8 @@ type partitionPair struct {
 	lacksEpochs   bool                   // a request for them has failed
 	localFrom     int64                  // the target offset from which neither log needs its remote tier
 	unreadBytes   int64                  // what it would take to compare all that the offsets pass
+	putOffBytes   int64                  // the size of a proof that waits until all offsets are found
+	putOff        []int                  // the offsets that wait for it, as indexes into locator.positions
 
 	readErr error                  // a failed read, which is not worth repeating in this round
 	missing map[int][]proof.Record // unconsumed source records not found on the target, by index into locator.positions

@@ -87,6 +87,10 @@ type partitionReader struct {
 
 func (p *partitionReader) Bounds() search.Bounds { return p.bounds }
 
+func (p *partitionReader) isOutOfTime() bool {
+	return p.allowance.budget.timedOut.Load() || errors.Is(context.Cause(p.ctx), errProofWait)
+}
+
 // Read returns up to one page of the records in [from, to). It never returns records outside the bounds taken at the start of the
 // comparison, which keeps source and target consistent.
 func (p *partitionReader) Read(from, to int64) ([]search.Record, int64, error) {
@@ -96,7 +100,7 @@ func (p *partitionReader) Read(from, to int64) ([]search.Record, int64, error) {
 	}
 	rs, next, err := p.cache.read(p.ctx, low, high, p.allowance)
 	if err != nil {
-		if p.allowance.budget.timedOut.Load() && (errors.Is(err, context.Canceled) || errors.Is(err, errBudgetTimeout)) {
+		if p.isOutOfTime() && (errors.Is(err, context.Canceled) || errors.Is(err, errBudgetTimeout) || errors.Is(err, errProofWait)) {
 			p.allowance.refused = true
 			return nil, from, search.ErrOverBudget
 		}
@@ -115,7 +119,7 @@ func (p *partitionReader) OffsetAt(ms int64) (int64, bool, error) {
 		return 0, false, search.ErrOverBudget
 	}
 	o, ok, err := p.offsetForTime(p.ctx, ms)
-	if err != nil && p.allowance.budget.timedOut.Load() {
+	if err != nil && p.isOutOfTime() {
 		p.allowance.refused = true
 		return 0, false, search.ErrOverBudget
 	}

@@ -92,6 +92,7 @@ func NewPlanner(ctx context.Context, s *session.Session, o Options) (*Planner, e
 // sel.Flow, sel.Reverse and sel.SourceLost.
 func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, fetch.Stats, error) {
 	s, limit := p.session, p.opts.Budget
+	limit.IsProofRequired = sel.Options.RequireProof
 	p.fillSelection(&sel)
 	sel.CountUnreplicated = true
 	sel.LeavesOutResidents = sel.Move == nil // cutover chooses its groups itself

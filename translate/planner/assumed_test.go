@@ -43,10 +43,19 @@ func TestAcceptAdmitsOnlyDeletedOrigins(t *testing.T) {
 
 func TestUnreadRangesComeWithABudget(t *testing.T) {
 	answer := assuming(proof.AssumeOnlyReplicas)
-	answer.UnreadBytes, answer.SpentBytes = 300<<20, 100<<20
+	answer.UnreadBytes, answer.Budget.SpentBytes = 300<<20, 100<<20
 	c := build(t, snapshotWith(), planner.Selection{}, only(answer)).Caveats[0]
 	want := []plan.CaveatSubject{{Topic: "orders", Partitions: []int32{1}, Bytes: 300 << 20}}
 	if c.Kind != plan.CaveatUnreadRanges || c.ReadBudget != "2GB" || !reflect.DeepEqual(c.Subjects, want) {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestAdvisedBudgetIsNeverSmaller(t *testing.T) {
+	answer := assuming(proof.AssumeOnlyReplicas)
+	answer.UnreadBytes, answer.Budget = 10<<20, planner.BudgetUse{SpentBytes: 110 << 20, MaxBytes: 1 << 30, IsTimeShort: true}
+	c := build(t, snapshotWith(), planner.Selection{}, only(answer)).Caveats[0]
+	if c.ReadBudget != "1GB" || !strings.Contains(c.Message, "no time limit") {
 		t.Errorf("%+v", c)
 	}
 }

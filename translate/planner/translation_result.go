@@ -31,8 +31,8 @@ type TranslationResult struct {
 	OverBudget bool
 	// UnreadBytes estimates the size of RecordMatch.Unread on both clusters. The groups of a partition share those ranges.
 	UnreadBytes int64
-	// SpentBytes is how much of the read budget all translations of the call have used together.
-	SpentBytes int64
+	// Budget is about all translations of the call together.
+	Budget BudgetUse
 	// StoredObstacles has, if the source is lost, the target offsets at which earlier comparisons found target-only
 	// records. An offset above one of them may skip those records.
 	StoredObstacles []int64

@@ -16,19 +16,28 @@ const (
 	gigabyte = 1 << 30
 )
 
+// BudgetUse says how much of a read budget was used, and which of its limits was too low.
+type BudgetUse struct {
+	SpentBytes, MaxBytes int64
+	// IsTimeShort is set if the time ran out, or a quota made the reading too slow for it.
+	IsTimeShort bool
+}
+
 // reportUnread adds a caveat if offsets rest on assumptions, or were lowered, where the read budget (--read-budget) did
 // not cover all records. The caveat lists the topics, and suggests a budget that should suffice.
 func (d *Draft) reportUnread(answers []TranslationResult) {
 	unread := map[kafka.TopicPartition]int64{} // the groups of a partition share its ranges
 	var offsets int
-	var needed int64
+	var budget BudgetUse
 	for x := range d.rows {
 		t := x.answerIn(answers)
 		isInDoubt := x.row.Level == proof.Assumed || x.row.Obstacle != nil
 		wasCutShort := t.UnreadBytes > 0 || t.OverBudget && !t.hasRecordMatch()
 		if isInDoubt && wasCutShort {
 			unread[x.From.TopicPartition] = max(unread[x.From.TopicPartition], t.UnreadBytes)
-			offsets, needed = offsets+1, max(needed, t.SpentBytes)
+			if offsets++; t.Budget.SpentBytes >= budget.SpentBytes {
+				budget = t.Budget
+			}
 		}
 	}
 	if offsets == 0 {
@@ -36,13 +45,13 @@ func (d *Draft) reportUnread(answers []TranslationResult) {
 	}
 
 	// The budget must cover what was read and what was not. A topic of unknown size counts as one gigabyte.
-	subjects := unreadByTopic(unread)
+	subjects, needed := unreadByTopic(unread), budget.SpentBytes
 	for _, s := range subjects {
 		needed += cmp.Or(s.Bytes, gigabyte)
 	}
 	// Searches that the budget has cut short read more too. A wide margin costs nothing, since the budget is only a limit.
 	needed = 4*needed + int64(len(unread))*megabyte
-	d.addCaveat(unreadRangesCaveat(subjects, offsets, needed))
+	d.addCaveat(unreadRangesCaveat(subjects, offsets, max(needed, budget.MaxBytes), budget.IsTimeShort))
 }
 
 // unreadByTopic sums up the unread bytes of each topic, the largest first.
@@ -60,7 +69,7 @@ func unreadByTopic(unread map[kafka.TopicPartition]int64) (subjects []plan.Cavea
 
 // roundUpBytes formats a size as a whole number in a unit that --read-budget takes.
 func roundUpBytes(n int64) string {
-	if n > gigabyte {
+	if n >= gigabyte {
 		return fmt.Sprint((n+gigabyte-1)/gigabyte, "GB")
 	}
 	return fmt.Sprint((n+megabyte-1)/megabyte, "MB")

@@ -222,7 +222,7 @@ func (d *Draft) unknownLossCaveat(measured []plan.CaveatSubject, at int64) plan.
 
 // unreadRangesCaveat lists the topics that the read budget did not cover, and suggests a budget of neededBytes. offsets
 // is the number of translated offsets that are affected.
-func unreadRangesCaveat(topics []plan.CaveatSubject, offsets int, neededBytes int64) plan.Caveat {
+func unreadRangesCaveat(topics []plan.CaveatSubject, offsets int, neededBytes int64, isTimeShort bool) plan.Caveat {
 	var names []string
 	for _, s := range topics {
 		size := "size unknown"
@@ -233,6 +233,9 @@ func unreadRangesCaveat(topics []plan.CaveatSubject, offsets int, neededBytes in
 	}
 	c := caveat(plan.CaveatUnreadRanges, topics,
 		"the read budget did not cover the records below %s, in %s", count(offsets, "offset"), flow.JoinTruncated(names, maxListed))
+	if isTimeShort {
+		c.Message += ". Its time was too short; a budget that has only a size has no time limit"
+	}
 	c.ReadBudget = roundUpBytes(neededBytes)
 	return c
 }

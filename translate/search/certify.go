@@ -230,7 +230,7 @@ func (l *Locator) openSurvey() *account.Survey {
 	} else {
 		p.Source.EpochStarts = l.options.EpochStarts
 	}
-	p.StreamFrom, p.ShortRead = l.options.StreamFrom, l.shortWidth()
+	p.StreamFrom, p.ShortRead, p.PutsOffProof = l.options.StreamFrom, l.shortWidth(), l.options.PutsOffProof
 	p.Ledger, p.KeepsProgress, p.WidestRead = l.options.Ledger, l.options.KeepsProgress, l.options.WidestRead
 	if p.Ledger != nil {
 		// Whether headers are compared depends on what the source still holds, and that must not void a proof.

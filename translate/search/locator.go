@@ -41,6 +41,8 @@ type Options struct {
 	FitsShare func(from, to int64) bool
 	// MayCompare is like FitsShare, for a range that nothing speaks against. The caller may put such reads off.
 	MayCompare func(from, to int64) bool
+	// PutsOffProof reports whether to leave out a comparison of this many offsets that would only prove the translations.
+	PutsOffProof func(from, to int64) bool
 	// Ledger, unless nil, has the known origins of the records in the log where the groups resume. Certify adds to it.
 	Ledger *ledger.Partition
 	// KeepsProgress is set if the Ledger will be used again, so that it pays to begin a comparison that cannot be finished.

@@ -54,6 +54,9 @@ type Partitions struct {
 	// Affords reports whether reading this many offsets of each log fits the read budget. MayCompare is asked instead
 	// for a range that nothing speaks against, where reading can wait. Nil means yes.
 	Affords, MayCompare func(source, target int64) bool
+	// PutsOffProof is asked before the log below the proposed offsets is compared or sampled, if nothing in it is suspicious. The
+	// offsets are then assumed until a later survey. Nil means no.
+	PutsOffProof func(source, target int64) bool
 	// WidestRead is the most offsets of a log that are compared in memory, by default 131,072. More are compared as a stream.
 	WidestRead int64
 	// ShortRead is set if records are large. A read that can be widened then begins with this many offsets to spare.
@@ -191,7 +194,7 @@ func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
 		}
 	}
 	s.readAtFailover()
-	s.coverRange(needed)
+	s.coverPrefix(needed)
 	// An offset with unconsumed records below it is safe only if they were replicated again above it. So the rest of
 	// the log must be examined too.
 	if slices.ContainsFunc(proposals, s.account.mayHaveUnconsumedBelow) {
@@ -224,6 +227,23 @@ func (s *Survey) canCompare() bool { return s.Source.Reader != nil && s.Target.R
 func (s *Survey) coverRange(needed proof.Range) {
 	var streamedTo int64
 	s.readInRounds(func() { streamedTo = s.explore(needed, streamedTo) })
+}
+
+// coverPrefix is coverRange for the log below the proposed offsets. Comparing it proves them, but is not needed to find them.
+func (s *Survey) coverPrefix(needed proof.Range) {
+	if s.PutsOffProof == nil {
+		s.coverRange(needed)
+		return
+	}
+	var streamedTo int64
+	s.readInRounds(func() {
+		unread := s.account.unreadIn(needed, s.consumedBelow)
+		if unread.Target > 0 && !slices.ContainsFunc(s.gapsIn(needed), s.isSuspicious) && s.PutsOffProof(unread.Source, unread.Target) {
+			s.takeFirstStep(s.gapsIn(needed), needed, s.compareAtEpochStarts, s.findPairAtLogStart, s.identify)
+			return
+		}
+		streamedTo = s.explore(needed, streamedTo)
+	})
 }
 
 // readInRounds calls round with a current Account, until it reads nothing new or maxRounds is reached.
