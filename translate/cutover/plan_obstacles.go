@@ -119,7 +119,8 @@ func caveatNotes(p *plan.Plan) (notes []string) {
 			}
 			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges,
-			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatFormerTopics, plan.CaveatKeptTopics:
+			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatFormerTopics, plan.CaveatKeptTopics,
+			plan.CaveatUnsettledSurplus, plan.CaveatFailedReads:
 			notes = append(notes, c.Text()+lackingOptionsNote(c.Options))
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // checkEarlierConsumption gives each result the ranges that its group has read on the target, as far as the log was not
 // truncated or recreated since.
 func (l *locator) checkEarlierConsumption(ctx context.Context, versionOf versionLookup) {
-	for alias, c := range l.clusters {
+	for alias := range l.clusters {
 		var indexes []int
 		logs := map[planner.SeenLog]statefile.LogVersion{}
 		for i := range l.positions {
@@ -22,7 +22,7 @@ func (l *locator) checkEarlierConsumption(ctx context.Context, versionOf version
 				indexes = append(indexes, i)
 			}
 		}
-		intact := CheckLogs(ctx, c.Client, logs)
+		intact := l.checkLogsOn(ctx, alias, logs)
 		for _, i := range indexes {
 			l.answers[i].ConsumedRanges = l.positions[i].EarlierConsumption.Within(intact)
 		}

@@ -13,6 +13,24 @@ import (
 // that is stored about a log is valid by this rule. Only a new leader truncates a log (KIP-101), so it sends a request
 // only after an election. c is nil if the cluster cannot be asked.
 func CheckLogs(ctx context.Context, c *wire.Client, logs map[planner.SeenLog]statefile.LogVersion) planner.IntactLogs {
+	return checkLogs(ctx, c, logs, func(kafka.TopicPartition, error) {})
+}
+
+// checkLogsOn is CheckLogs for one of the locator's clusters. A log is left out if it could not be checked.
+func (l *locator) checkLogsOn(ctx context.Context, alias string, logs map[planner.SeenLog]statefile.LogVersion) (intact planner.IntactLogs) {
+	if len(logs) == 0 {
+		return nil
+	}
+	onFailure := func(tp kafka.TopicPartition, err error) {
+		l.failures.note(planner.ClusterPartition{Cluster: alias, TopicPartition: tp}, planner.LogVersions, err)
+	}
+	l.readOptionally(planner.LogVersions, func() { intact = checkLogs(ctx, l.clusters[alias].Client, logs, onFailure) }, l.targetPartitions()...)
+	return intact
+}
+
+func checkLogs(
+	ctx context.Context, c *wire.Client, logs map[planner.SeenLog]statefile.LogVersion, onFailure func(kafka.TopicPartition, error),
+) planner.IntactLogs {
 	intact, elected := planner.IntactLogs{}, map[wire.EpochQuery][]planner.SeenLog{}
 	var queries []wire.EpochQuery
 	for seen, now := range logs {
@@ -36,6 +54,8 @@ func CheckLogs(ctx context.Context, c *wire.Client, logs map[planner.SeenLog]sta
 		for _, seen := range elected[answer.EpochQuery] {
 			if answer.Err == nil {
 				intact[seen] = intactBelow(seen.LogMark, answer)
+			} else {
+				onFailure(seen.TopicPartition, answer.Err)
 			}
 		}
 	}
@@ -57,7 +77,12 @@ func (l *locator) readLogVersions(ctx context.Context) map[planner.ClusterPartit
 	for alias, names := range topics {
 		md, err := l.clusters[alias].Client.Metadata(ctx, names)
 		if err != nil {
-			continue // reading the log offsets reports it
+			for _, at := range l.targetPartitions() {
+				if at.Cluster == alias {
+					l.failures.note(at, planner.LogVersions, err)
+				}
+			}
+			continue
 		}
 		for _, t := range md.Topics {
 			for _, p := range t.Partitions {

@@ -149,7 +149,7 @@ type versionLookup func(planner.ClusterPartition) statefile.LogVersion
 // that cannot be checked proves nothing, but its target-only records still hold groups back.
 func (ls *Ledgers) lend(ctx context.Context, l *locator, versionOf versionLookup) (takeBack func()) {
 	earlier := ls.copiesFor(l.pairs)
-	intact := checkLogsOf(ctx, l.clusters, earlier, versionOf)
+	intact := l.checkLogsOf(ctx, earlier, versionOf)
 	var toReplace, toAmend []*partitionPair
 	for _, p := range l.pairs {
 		k, isLost := earlier[p], l.clusters[p.from.Cluster].Client.IsLost()
@@ -199,11 +199,9 @@ func (ls *Ledgers) copiesFor(pairs []*partitionPair) map[*partitionPair]keptLedg
 }
 
 // checkLogsOf returns its results by cluster alias.
-func checkLogsOf(
-	ctx context.Context, clusters map[string]Cluster, ledgers map[*partitionPair]keptLedger, versionOf versionLookup,
-) map[string]planner.IntactLogs {
+func (l *locator) checkLogsOf(ctx context.Context, ledgers map[*partitionPair]keptLedger, versionOf versionLookup) map[string]planner.IntactLogs {
 	intact := map[string]planner.IntactLogs{}
-	for alias, c := range clusters {
+	for alias := range l.clusters {
 		logs := map[planner.SeenLog]statefile.LogVersion{}
 		for p, k := range ledgers {
 			if p.from.Cluster == alias {
@@ -213,7 +211,7 @@ func checkLogsOf(
 				logs[seenLog(p.to, k.target)] = versionOf(p.to)
 			}
 		}
-		intact[alias] = CheckLogs(ctx, c.Client, logs)
+		intact[alias] = l.checkLogsOn(ctx, alias, logs)
 	}
 	return intact
 }

@@ -76,6 +76,7 @@ type locator struct {
 	pool       recordPool
 	storedLogs map[planner.ClusterPartition]*storedLog
 	stats      Stats
+	failures   readFailures
 	isProving  bool // the searches have ended, and the rest of the read budget goes to proofs
 	// storedTranslations has, by index into positions, what the state file proves for the offsets that are searched.
 	storedTranslations map[int]*search.Translation
@@ -159,7 +160,10 @@ func translateOnce(
 			return nil, l.stats, fmt.Errorf("cannot translate offsets to cluster %q: there is no connection to it, and target offsets can only be looked up on the target cluster", p.to.Cluster)
 		}
 	}
-	versions := sync.OnceValue(func() map[planner.ClusterPartition]statefile.LogVersion { return l.readLogVersions(ctx) })
+	versions := sync.OnceValue(func() (read map[planner.ClusterPartition]statefile.LogVersion) {
+		l.readOptionally(planner.LogVersions, func() { read = l.readLogVersions(ctx) }, l.targetPartitions()...)
+		return read
+	})
 	versionOf := func(at planner.ClusterPartition) statefile.LogVersion { return versions()[at] }
 	l.checkEarlierConsumption(ctx, versionOf)
 	if o.Ledgers != nil {
@@ -184,6 +188,7 @@ func translateOnce(
 	begun = time.Now()
 	l.translateByRecords(ctx)
 	l.findTargetSigns(ctx)
+	l.reportFailedReads()
 	searches := lists.Map(l.pairs, (*partitionPair).newHoleSearch)
 	l.findHoles(ctx, searches, rereader)
 	l.stats.CompareDuration = time.Since(begun)
@@ -228,7 +233,7 @@ func (l *locator) boundByOffsetSyncs() {
 			ends.Target = p.dst.End
 		}
 		failure := worseFailure(worseFailure(failureOf(p.syncsErr), failureOf(p.dst.err)), failureOf(p.src.err))
-		isSourceLost := errors.As(p.src.err, new(*wire.LostError))
+		isSourceLost := p.isSourceLost()
 		var doubts ledger.Ranges
 		if isSourceLost {
 			doubts = p.ledger.Doubts()

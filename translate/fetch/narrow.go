@@ -22,6 +22,7 @@ func (l *locator) narrowPair(ctx context.Context, p *partitionPair, memory *leas
 	if p.dst.err != nil || p.locator() == nil {
 		return
 	}
+	defer l.failOnPanic(p, &p.todo, p.indexes)
 	a := &allowance{budget: l.budget, memory: memory}
 	dst := l.newReader(ctx, p.to, maxRecordsPerCache, p.dst.Bounds, a)
 	for _, i := range p.indexes {

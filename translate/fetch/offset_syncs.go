@@ -47,7 +47,11 @@ func (l *locator) readSyncs(ctx context.Context) {
 	topics := l.syncTopicsToRead()
 	var wg task.Group
 	for _, t := range topics {
-		wg.Go(func() { l.readTopic(ctx, t) })
+		wg.Go(func() {
+			if bug := task.Catch(func() { l.readTopic(ctx, t) }); bug != nil {
+				t.stats.Err = bug
+			}
+		})
 	}
 	wg.Wait()
 	for _, t := range topics {

@@ -3,71 +3,80 @@ package fetch
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-const (
-	// signsTimeLimit keeps a slow broker from holding up a failover. What is unread by then stays assumed.
-	signsTimeLimit = 10 * time.Second
-	// firstProbes is the number of partitions that are read if none of them shows a sign. laterProbes is the size of the
-	// further rounds.
-	firstProbes, laterProbes = 128, 512
-)
+// firstProbes is the number of partitions that are read if none of them shows a sign. laterProbes is the size of the further rounds.
+const firstProbes, laterProbes = 128, 512
 
 // signSearch is the search for signs in one target partition.
 type signSearch struct {
 	*partitionPair
 	listing account.TargetListing
-	signs   *account.TargetSigns // nil until the log is read
+	rises   []account.Rise
+	signs   *account.TargetSigns // nil if nothing stands out
 }
 
 // findTargetSigns asks the target whether it speaks against the offsets of a lost source. A partition in which nothing
-// stands out costs a share of one ListOffsets and one DescribeProducers request. No failure is an error, since finding no
-// sign removes no assumption.
+// stands out costs a share of one ListOffsets and one DescribeProducers request, and of the newest checkpoints. No failure
+// is an error, since finding no sign removes no assumption.
 func (l *locator) findTargetSigns(ctx context.Context) {
 	searches := l.newSignSearches()
 	if len(searches) == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, signsTimeLimit)
-	defer cancel()
+	withOptionalReadTime(ctx, func(ctx context.Context) { l.listTargets(ctx, searches) })
 
-	client := l.clusters[searches[0].to.Cluster].Client
-	var listings task.Group
-	listings.Go(func() { listFirstRecords(ctx, client, searches) })
-	listings.Go(func() { listProducers(ctx, client, searches) })
-	listings.Wait()
-
-	searches = slices.DeleteFunc(searches, func(s *signSearch) bool { return !s.listing.MayShowSign() })
-	if l.opts.CompareRecords && len(searches) > 0 {
-		l.probeTargets(ctx, searches)
-		l.noteUsage()
+	standingOut := lists.Filter(searches, func(s *signSearch) bool { return s.listing.MayShowSign() })
+	if l.opts.CompareRecords {
+		withOptionalReadTime(ctx, func(ctx context.Context) { l.probeTargets(ctx, standingOut) })
 	}
-	hasOtherProducer := topicsWhere(searches, (*signSearch).hasOtherProducer)
-	for _, s := range searches {
+	hasOtherProducer := topicsWhere(standingOut, (*signSearch).hasOtherProducer)
+	for _, s := range standingOut {
 		if s.signs == nil {
 			s.signs = s.listing.Unprobed()
 			s.signs.IsBesideOtherProducer = hasOtherProducer[s.to.Topic]
 		}
+	}
+	withOptionalReadTime(ctx, func(ctx context.Context) { l.settleSurpluses(ctx, searches) })
+
+	if l.opts.CompareRecords {
+		l.noteUsage()
+	}
+	for _, s := range searches {
 		for _, i := range s.indexes {
 			l.answers[i].Signs = s.signs
 		}
 	}
 }
 
+// listTargets makes the reads that fetch none of the users' records, all at once.
+func (l *locator) listTargets(ctx context.Context, searches []*signSearch) {
+	partitions := lists.Map(searches, func(s *signSearch) planner.ClusterPartition { return s.to })
+	var listings task.Group
+	for read, list := range map[planner.OptionalRead]func(context.Context, []*signSearch){
+		planner.FirstTimestamps:   l.listFirstRecords,
+		planner.ActiveProducers:   l.listProducers,
+		planner.CheckpointHistory: l.findRises,
+	} {
+		listings.Go(func() { l.readOptionally(read, func() { list(ctx, searches) }, partitions...) })
+	}
+	listings.Wait()
+}
+
 // newSignSearches leaves out a failback, whose target holds the producers' own batches, and not MirrorMaker 2's.
 func (l *locator) newSignSearches() (searches []*signSearch) {
 	for _, p := range l.pairs {
-		isSourceLost := errors.As(p.src.err, new(*wire.LostError))
-		if !isSourceLost || p.dst.err != nil || p.syncs.IsFailback || p.syncs.Topics.IsReturn {
+		if !p.isSourceLost() || p.dst.err != nil || p.syncs.IsFailback || p.syncs.Topics.IsReturn {
 			continue
 		}
 		listing := account.TargetListing{Log: proof.Range{Start: p.dst.Start, End: p.dst.End}, UsesTransactions: p.syncs.Topics.HasMarkers}
@@ -86,7 +95,7 @@ func (l *locator) newSignSearches() (searches []*signSearch) {
 }
 
 // listFirstRecords leaves out topics with remote storage (KIP-405), in which a broker serves only a few lookups at once.
-func listFirstRecords(ctx context.Context, client *wire.Client, searches []*signSearch) {
+func (l *locator) listFirstRecords(ctx context.Context, searches []*signSearch) {
 	var queries []wire.ListOffsetsQuery
 	var asked []*signSearch
 	for _, s := range searches {
@@ -95,7 +104,7 @@ func listFirstRecords(ctx context.Context, client *wire.Client, searches []*sign
 			asked = append(asked, s)
 		}
 	}
-	firsts := client.ListOffsets(ctx, queries)
+	firsts := l.clusters[searches[0].to.Cluster].Client.ListOffsets(ctx, queries)
 	isListed := func(first wire.ListedOffset) bool { return first.Err == nil && first.Offset >= 0 }
 	since := map[string]int64{}
 	for _, first := range firsts {
@@ -105,13 +114,14 @@ func listFirstRecords(ctx context.Context, client *wire.Client, searches []*sign
 	}
 	now := time.Now().UnixMilli()
 	for i, first := range firsts {
+		l.failures.note(asked[i].to, planner.FirstTimestamps, first.Err)
 		if listing := &asked[i].listing; isListed(first) {
 			listing.FirstOffset, listing.TopicSince, listing.Now = first.Offset, since[first.Topic], now
 		}
 	}
 }
 
-func listProducers(ctx context.Context, client *wire.Client, searches []*signSearch) {
+func (l *locator) listProducers(ctx context.Context, searches []*signSearch) {
 	var partitions []kafka.TopicPartition
 	asked := map[kafka.TopicPartition][]*signSearch{}
 	for _, s := range searches {
@@ -121,7 +131,7 @@ func listProducers(ctx context.Context, client *wire.Client, searches []*signSea
 			}
 		}
 	}
-	for _, active := range client.DescribeProducers(ctx, partitions) {
+	for _, active := range l.clusters[searches[0].to.Cluster].Client.DescribeProducers(ctx, partitions) {
 		var listed []account.ListedProducer
 		for _, p := range active.Producers {
 			writer := proof.WriterOf(p.ID, p.IsTransactional)
@@ -129,6 +139,7 @@ func listProducers(ctx context.Context, client *wire.Client, searches []*signSea
 		}
 		for _, s := range asked[active.TopicPartition] {
 			s.listing.Producers = listed
+			l.failures.note(s.to, planner.ActiveProducers, active.Err)
 		}
 	}
 }
@@ -149,7 +160,8 @@ func (l *locator) probeTargets(ctx context.Context, searches []*signSearch) {
 		todo = todo[len(round):]
 		var probes task.Group
 		for _, s := range round {
-			probes.Go(func() { s.signs = s.listing.Probe(probeReader{ctx, l.fetchers[s.to.Cluster], s.partitionPair}) })
+			probe := func() { s.signs = s.listing.Probe(l.newProbeReader(ctx, s.partitionPair)) }
+			probes.Go(func() { l.readOptionally(planner.TargetRecords, probe, s.to) })
 		}
 		probes.Wait()
 
@@ -158,6 +170,9 @@ func (l *locator) probeTargets(ctx context.Context, searches []*signSearch) {
 			todo = slices.DeleteFunc(todo, func(s *signSearch) bool { return !hasSign[s.to.Topic] && !s.listing.MayBeRecreated() })
 		}
 		slices.SortStableFunc(todo, func(a, b *signSearch) int { return trueFirst(hasSign[a.to.Topic], hasSign[b.to.Topic]) })
+	}
+	for _, s := range todo {
+		l.failures.note(s.to, planner.TargetRecords, context.Cause(ctx))
 	}
 }
 

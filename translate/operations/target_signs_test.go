@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -19,12 +21,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/render"
 )
 
 const (
@@ -43,6 +47,7 @@ type survivor struct {
 	settings          string
 	listed            []kmsg.DescribeProducersResponseTopicPartitionActiveProducer
 	deniesProducers   bool
+	ignoresProducers  bool
 	producerRequests  atomic.Int64
 }
 
@@ -59,6 +64,9 @@ func newSurvivor(t *testing.T, partitions int32) *survivor {
 func (s *survivor) describeProducers(request kmsg.Request) (kmsg.Response, error, bool) {
 	s.cluster.KeepControl()
 	s.producerRequests.Add(1)
+	if s.ignoresProducers {
+		return nil, nil, true
+	}
 	response := request.ResponseKind().(*kmsg.DescribeProducersResponse)
 	for _, topic := range request.(*kmsg.DescribeProducersRequest).Topics {
 		answer := kmsg.DescribeProducersResponseTopic{Topic: topic.Topic}
@@ -101,12 +109,14 @@ func (s *survivor) write(by *kgo.Client, n int, after time.Duration) {
 	}
 }
 
-func (s *survivor) checkpoint(upstream, downstream int64) {
+func (s *survivor) checkpoint(upstream, downstream int64) { s.checkpointAt(0, upstream, downstream) }
+
+func (s *survivor) checkpointAt(after time.Duration, upstream, downstream int64) {
 	var records []*kgo.Record
 	for partition := range s.partitions {
 		key, value, _ := formatters.EncodeCheckpoint(formatters.CheckpointRecord{Group: "billing", Topic: "orders", Partition: partition,
 			Upstream: upstream, Downstream: downstream})
-		records = append(records, &kgo.Record{Topic: checkpointsOfLost, Key: key, Value: value, Timestamp: s.lostAt})
+		records = append(records, &kgo.Record{Topic: checkpointsOfLost, Key: key, Value: value, Timestamp: s.lostAt.Add(after)})
 	}
 	s.produce(s.replicator, records...)
 }
@@ -127,7 +137,8 @@ func (s *survivor) plan(noRecords bool, options plan.Options) (*plan.Plan, int64
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
-	opened := must(session.Open(s.t.Context(), session.Config{Options: input.Options{Files: []string{path}, MM2Version: "3.9.1"}, Timeout: time.Minute}))
+	opened := must(session.Open(s.t.Context(), session.Config{Options: input.Options{Files: []string{path}, MM2Version: "3.9.1"}, Timeout: time.Minute,
+		Dial: fakekafka.NetworkOf(s.t).DialContext}))
 	s.t.Cleanup(opened.Close)
 	failover := must(operations.NewPlanner(s.t.Context(), opened, operations.Options{SourceLost: true, NoRecords: noRecords}))
 	p, stats, err := failover.Plan(s.t.Context(), planner.Selection{Options: options})
@@ -154,6 +165,31 @@ func movedEarly(s *survivor) {
 	s.checkpoint(500, 600)
 }
 
+func movedEarlyWithoutID(s *survivor) {
+	s.write(s.replicator, 1000, -time.Hour)
+	s.checkpoint(500, 600)
+}
+
+func movedEarlyBetweenSyncs(s *survivor) {
+	s.write(s.replicator, 1000, -time.Hour)
+	s.syncEveryHundredth(400)
+	key, value, _ := formatters.EncodeOffsetSync(formatters.OffsetSyncRecord{Topic: "orders", Upstream: 400, Downstream: 650})
+	s.produce(s.replicator, &kgo.Record{Topic: syncsOfLost, Key: key, Value: value, Timestamp: s.lostAt})
+	s.checkpoint(450, 651)
+}
+
+func earlierLife(s *survivor) {
+	s.write(s.replicator, 600, -24*time.Hour)
+	s.write(s.replicator, 300, -time.Hour)
+	s.checkpointAt(-50*time.Minute, 300, 900)
+}
+
+func movedEarlyAfterEarlierLife(s *survivor) {
+	earlierLife(s)
+	s.write(s.replicator, 700, -30*time.Minute)
+	s.checkpoint(700, 1600)
+}
+
 func withSyncs(history func(*survivor)) func(*survivor) {
 	return func(s *survivor) { history(s); s.syncEveryHundredth(1000) }
 }
@@ -177,7 +213,7 @@ func TestTargetSignsOfLostSource(t *testing.T) {
 		"a producer has moved since the loss": {history: func(s *survivor) { intact(s); s.write(s.mover, 100, time.Minute) },
 			want: outcome{offset: 600, level: proof.Assumed}},
 		"DescribeProducers is denied": {history: func(s *survivor) { movedEarly(s); s.deniesProducers = true },
-			want: outcome{offset: 600, level: proof.Assumed}},
+			want: outcome{300, proof.Assumed, account.OtherProducer, slugs.StartsEarlier}},
 
 		"recreated":               {history: recreated, want: outcome{0, proof.Bounded, account.NewerRecords, slugs.StartsEarlier}},
 		"recreated, offset syncs": {history: withSyncs(recreated), want: outcome{0, proof.Bounded, account.NewerRecords, slugs.StartsEarlier}},
@@ -190,6 +226,16 @@ func TestTargetSignsOfLostSource(t *testing.T) {
 		"moved early": {history: movedEarly, want: outcome{300, proof.Assumed, account.OtherProducer, slugs.StartsEarlier}},
 		"moved early, too costly": {history: movedEarly, options: plan.Options{MaxDuplicates: 299},
 			want: outcome{refused, proof.Assumed, account.OtherProducer, slugs.SafeOffsetCostly}},
+		"moved early without an id": {history: movedEarlyWithoutID, want: outcome{0, proof.Bounded, account.SurplusRecords, slugs.StartsEarlier}},
+		"moved early without an id, too costly": {history: movedEarlyWithoutID, options: plan.Options{MaxDuplicates: 299},
+			want: outcome{refused, proof.Bounded, account.SurplusRecords, slugs.SafeOffsetCostly}},
+		"moved early without an id, --ignore-target-only": {history: movedEarlyWithoutID, options: plan.Options{IgnoreTargetOnly: []string{"orders"}},
+			want: outcome{offset: 600, level: proof.Assumed}},
+		"moved early without an id, between two checkpoints": {history: movedEarlyAfterEarlierLife,
+			want: outcome{900, proof.Assumed, account.SurplusRecords, slugs.StartsEarlier}},
+		"moved early without an id, between two offset syncs": {history: movedEarlyBetweenSyncs,
+			want: outcome{301, proof.Bounded, "", slugs.StartsEarlier}},
+		"an earlier life": {history: earlierLife, want: outcome{offset: 900, level: proof.Assumed}},
 		"moved early, --ignore-target-only": {history: movedEarly, options: plan.Options{IgnoreTargetOnly: []string{"orders"}},
 			want: outcome{offset: 600, level: proof.Assumed}},
 	} {
@@ -211,7 +257,7 @@ func TestTargetSignsOfLostSource(t *testing.T) {
 			if got != c.want || len(p.Findings) > 1 {
 				t.Errorf("got %+v, want %+v: %+v", got, c.want, p.Findings)
 			}
-			if trusts, want := p.TrustsUnconfirmedSyncs(), name == "healthy, offset syncs"; trusts != want {
+			if trusts, want := p.TrustsUnconfirmedSyncs(), name == "healthy, offset syncs" || strings.HasSuffix(name, "two offset syncs"); trusts != want {
 				t.Errorf("trusts the offset syncs: %v, want %v", trusts, want)
 			}
 		})
@@ -245,6 +291,82 @@ func TestTargetSignsInManyPartitions(t *testing.T) {
 					t.Fatalf("want offset %d: %+v", c.offset, row)
 				}
 			}
+		})
+	}
+}
+
+func caveatOf(p *plan.Plan, kind plan.CaveatKind) plan.Caveat {
+	found, _ := lists.Find(p.Caveats, func(c plan.Caveat) bool { return c.Kind == kind })
+	return found
+}
+
+func TestUnsettledSurplusIsCountedInPlaceOfTheGeneralCondition(t *testing.T) {
+	for name, c := range map[string]struct {
+		history   func(*survivor)
+		noRecords bool
+		want      int64
+	}{
+		"healthy":                            {history: intact},
+		"an earlier life":                    {history: earlierLife, want: 600},
+		"--no-records":                       {history: movedEarlyWithoutID, noRecords: true, want: 100},
+		"between offset syncs, --no-records": {history: movedEarlyBetweenSyncs, noRecords: true, want: 250},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSurvivor(t, 1)
+			c.history(s)
+			p, _ := s.plan(c.noRecords, plan.Options{})
+			counted := lists.Sum(caveatOf(p, plan.CaveatUnsettledSurplus).Subjects, func(s plan.CaveatSubject) int64 { return *s.Records })
+			if counted != c.want || len(p.Findings) > 0 || !p.Groups[0].Rows[0].HasAcceptedOffset() {
+				t.Errorf("counted %d records, want %d: %+v", counted, c.want, p.Findings)
+			}
+			var screen strings.Builder
+			if err := render.WritePlanText(&screen, p, render.Options{}); err != nil {
+				t.Fatal(err)
+			}
+			text := strings.Join(strings.Fields(screen.String()), " ")
+			isCounted := strings.Contains(text, fmt.Sprintf("b has at least %d in orders", c.want))
+			if isGeneral := strings.Contains(text, "a target topic has extra records"); isCounted != (c.want > 0) || isGeneral == isCounted {
+				t.Error(screen.String())
+			}
+		})
+	}
+}
+
+func TestFailoverGoesOnAndNamesAFailedRead(t *testing.T) {
+	hang := func(key kmsg.Key, isMeant func(kmsg.Request) bool) func(*survivor) {
+		return func(s *survivor) {
+			s.cluster.ControlKey(key.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				s.cluster.KeepControl()
+				return nil, nil, isMeant(r) // a request that is handled without a response gets none
+			})
+		}
+	}
+	isForOrders := func(r kmsg.Request) bool { return r.(*kmsg.FetchRequest).Topics[0].Topic == "orders" }
+	for name, c := range map[string]struct {
+		fault  func(*survivor)
+		offset int64
+		want   string
+	}{
+		"nothing fails":               {func(*survivor) {}, 300, ""},
+		"DescribeProducers is denied": {func(s *survivor) { s.deniesProducers = true }, 300, `the list of producers failed: .*TOPIC_AUTHORIZATION_FAILED`},
+		"DescribeProducers hangs":     {func(s *survivor) { s.ignoresProducers = true }, 300, `the list of producers failed: .*after 10s`},
+		"Fetch hangs":                 {hang(kmsg.Fetch, isForOrders), 600, `Reading records failed: .*after 10s`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fakekafka.Bubble(t, func(t *testing.T) {
+				s := newSurvivor(t, 1)
+				movedEarly(s)
+				c.fault(s)
+				begun := time.Now()
+				p, _ := s.plan(false, plan.Options{})
+				row, named := p.Groups[0].Rows[0], caveatOf(p, plan.CaveatFailedReads).Message
+				if !row.HasAcceptedOffset() || *row.TargetOffset != c.offset || p.HasConnectionErrors() || time.Since(begun) > 30*time.Second {
+					t.Errorf("after %s: %+v, %+v", time.Since(begun), row, p.Findings)
+				}
+				if (named == "") != (c.want == "") || !regexp.MustCompile(c.want).MatchString(named) {
+					t.Errorf("got %q, want %q", named, c.want)
+				}
+			})
 		})
 	}
 }

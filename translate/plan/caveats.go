@@ -40,13 +40,15 @@ const (
 	CaveatUnreplicatedRecords   CaveatKind = "unreplicated-records"
 	CaveatUnknownDataLoss       CaveatKind = "unreplicated-unknown" // the source is lost; only the last known replication lag is given
 	CaveatStreamsState          CaveatKind = "streams-state"
-	CaveatUnusedState           CaveatKind = "unused-state"    // the state file is of another flow
-	CaveatStateAge              CaveatKind = "state-age"       // what happened after the state file was saved is unknown
-	CaveatStaleState            CaveatKind = "stale-state"     // groups have moved to the source since it saved their offsets
-	CaveatClampedOffsets        CaveatKind = "clamped-offsets" // offsets of --from-file lay outside the target's log
-	CaveatDeletedGroups         CaveatKind = "deleted-groups"  // the source no longer had their offsets when it was last read
-	CaveatUnreadRanges          CaveatKind = "unread-ranges"   // records below the offsets were beyond the read budget
-	CaveatTransforms            CaveatKind = "transforms"      // they may have moved records that were not compared
+	CaveatUnusedState           CaveatKind = "unused-state"      // the state file is of another flow
+	CaveatStateAge              CaveatKind = "state-age"         // what happened after the state file was saved is unknown
+	CaveatStaleState            CaveatKind = "stale-state"       // groups have moved to the source since it saved their offsets
+	CaveatClampedOffsets        CaveatKind = "clamped-offsets"   // offsets of --from-file lay outside the target's log
+	CaveatDeletedGroups         CaveatKind = "deleted-groups"    // the source no longer had their offsets when it was last read
+	CaveatUnreadRanges          CaveatKind = "unread-ranges"     // records below the offsets were beyond the read budget
+	CaveatTransforms            CaveatKind = "transforms"        // they may have moved records that were not compared
+	CaveatUnsettledSurplus      CaveatKind = "unsettled-surplus" // the source is lost, and the target's extra records may be another producer's
+	CaveatFailedReads           CaveatKind = "failed-reads"      // the source is lost, and reads that can lower or refuse an offset have failed
 )
 
 // CaveatSubject is a group, topic or set of partitions that a caveat applies to, named as on the source cluster.

@@ -42,6 +42,8 @@ func (r *Row) DescribeObstacle(safe int64) string {
 			"If the topic was recreated, its earlier records are missing", r.TargetTopic, r.Partition)
 	case account.OtherProducer:
 		cause = fmt.Sprintf("%s-%d has batches of another producer between MirrorMaker 2's, as when a producer has moved early", r.TargetTopic, r.Partition)
+	case account.SurplusRecords:
+		cause = fmt.Sprintf("%s-%d has more distinct records than the source had offsets, as when a producer has moved early", r.TargetTopic, r.Partition)
 	}
 	effect := "causes " + formatCount(o.Duplicates, "duplicate")
 	switch {

@@ -128,6 +128,8 @@ func (d *Draft) finalCaveats(answers []TranslationResult, ends []plan.LogEnd) []
 		d.reportLastKnownLag()
 		d.reportStateAge()
 		d.reportStaleState()
+		d.reportUnsettledSurplus()
+		d.reportFailedReads(answers)
 	} else {
 		d.reportUnreplicated(ends)
 		d.reportActiveProducers(answers)

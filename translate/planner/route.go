@@ -84,6 +84,7 @@ func (p *drafter) redirect(r *route, topic, mapped string) {
 	r.isRemapped = p.replicatesElsewhere(r.flow, topic, mapped)
 	if r.isRemapped {
 		r.syncs.Flow, r.syncs.Cluster, r.syncs.HoleExcuse = "", "", loss.Unrelated // they describe a different target topic
+		r.syncs.Checkpoints = CheckpointsRef{}
 	}
 }
 

@@ -44,7 +44,9 @@ type rowDraft struct {
 	mayHaveStaleEpoch bool // the row was translated at ResumeAt, although the source log may be intact
 	hasDoubtfulSyncs  bool // the translation relies on offset syncs that may describe an earlier target topic
 	mayBeRecreated    bool // the source is lost, and the target topic begins after the checkpoint, for an unknown reason
-	isMM2Outdated     bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
+	// unsettledSurplus counts the target's extra records below the offset that may be repeats or another producer's.
+	unsettledSurplus int64
+	isMM2Outdated    bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
 }
 
 // answerIn returns the row's translation, or an empty one if it has none.

@@ -34,6 +34,14 @@ type OffsetSyncsRef struct {
 	LeftBehind *loss.LeftBehind
 	// ReplicatedEnd follows the source connector's stored offset. It is 0 if that is unknown.
 	ReplicatedEnd int64
+	// Checkpoints is set only if the source is lost, and the flow's checkpoints were read.
+	Checkpoints CheckpointsRef
+}
+
+// CheckpointsRef is a flow's checkpoints topic on the target, with its log end offset when it was read.
+type CheckpointsRef struct {
+	Topic string
+	End   int64
 }
 
 // Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are
@@ -60,6 +68,9 @@ func (r OffsetSyncsRef) Partitions(source *search.Bounds, target search.Bounds, 
 // the name that the offset syncs use, which is the name on f's source.
 func (p *drafter) syncsAlong(f *flow.Flow, topic string, hasSameName bool) *OffsetSyncsRef {
 	ref := p.syncsOf(f, topic, hasSameName)
+	if summary, isKnown := f.CheckpointSummary.Value(); isKnown && p.sel.SourceLost {
+		ref.Checkpoints = CheckpointsRef{Topic: summary.Topic, End: summary.End}
+	}
 	// A flow that replicates back into the original topic is made to skip the records that the topic already has, so
 	// gaps between its offset syncs are no sign of data loss.
 	if isReturnToOwnTopic := p.sel.Reverse && hasSameName; !isReturnToOwnTopic && !p.sel.NoMirrorMaker {

@@ -1,7 +1,13 @@
 package planner
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -20,7 +26,13 @@ func (d *Draft) belowTargetSigns(x *rowDraft, t *TranslationResult, c *choice) *
 	// What was checked while the source was reachable, or consumed on the target, needs no such evidence.
 	settled := max(x.row.TargetLogStart, x.consumedOnTarget, d.storedProof(x, d.storedTranslation(x)).Offset)
 	passed := proof.Range{Start: settled, End: c.offset.Value()}
-	if t.Signs == nil || passed.Len() == 0 || c.basis == plan.ByJournal || c.offset.Grade().Level == proof.Unverified {
+	if passed.Len() == 0 || c.basis == plan.ByJournal || c.offset.Grade().Level == proof.Unverified {
+		return c
+	}
+	if d.sel.SourceLost && t.Account != nil && !x.Syncs.Topics.IgnoresTargetOnly {
+		x.unsettledSurplus = t.Account.UnreadSurplusIn(passed)
+	}
+	if t.Signs == nil {
 		return c
 	}
 
@@ -42,6 +54,10 @@ func (d *Draft) belowTargetSigns(x *rowDraft, t *TranslationResult, c *choice) *
 	}
 	if first, isFound := t.Signs.FirstOtherRecord(passed, t.ConsumedRanges); isFound {
 		c, passed.End = x.lowerForSign(c, first, account.OtherProducer), first
+	} else if surplus := t.Signs.SurplusIn(passed, t.ConsumedRanges, d.trustsCheckpointsOf(x)); surplus.IsOtherProducer {
+		c, passed.End = x.lowerForSurplus(c, surplus), surplus.Start
+	} else {
+		x.unsettledSurplus = max(x.unsettledSurplus, surplus.Records)
 	}
 	c.offset = c.offset.Assuming(t.Signs.DoubtsAboutWriters(passed, t.ConsumedRanges))
 	return c
@@ -95,6 +111,44 @@ func (x *rowDraft) lowerForSign(c *choice, held int64, sign account.Sign) *choic
 		current.Skipped = max(current.Skipped, x.row.ClampToTargetLog(current.Offset)-held)
 	}
 	return c
+}
+
+// lowerForSurplus lowers c to the start of a range in which another producer's records lie at unknown offsets.
+func (x *rowDraft) lowerForSurplus(c *choice, surplus account.Surplus) *choice {
+	certain := surplus.Records - max(0, surplus.End-c.offset.Value())
+	c = x.lowerForSign(c, surplus.Start, account.SurplusRecords)
+	c.obstacle.Skipped.Min = max(0, certain)
+	return c
+}
+
+// trustsCheckpointsOf returns a function that says whether the checkpoints behind a surplus describe x's present topics, and
+// are not extrapolated.
+func (d *Draft) trustsCheckpointsOf(x *rowDraft) func(account.Surplus) bool {
+	return func(s account.Surplus) bool {
+		return d.checkpointEvidence(x.row).Trust(s.End, s.Since) == checkpoint.LowerBound && !d.isRecreatedSince(x.row, s.Since)
+	}
+}
+
+// reportUnsettledSurplus counts, for each topic, the extra records that offsets pass and that nothing has explained.
+func (d *Draft) reportUnsettledSurplus() {
+	records := map[kafka.TopicPartition]int64{} // the groups of a partition share them
+	for x := range d.acceptedRows {
+		if x.unsettledSurplus > 0 && *x.row.TargetOffset > x.row.TargetLogStart {
+			records[x.From.TopicPartition] = max(records[x.From.TopicPartition], x.unsettledSurplus)
+		}
+	}
+	var subjects []plan.CaveatSubject
+	for _, tp := range slices.SortedFunc(maps.Keys(records), kafka.TopicPartition.Compare) {
+		if n := len(subjects); n == 0 || subjects[n-1].Topic != tp.Topic {
+			subjects = append(subjects, plan.CaveatSubject{Topic: tp.Topic, Records: new(int64), Estimated: true})
+		}
+		s := &subjects[len(subjects)-1]
+		s.Partitions, *s.Records = append(s.Partitions, tp.Partition), *s.Records+records[tp]
+	}
+	if len(subjects) > 0 {
+		slices.SortStableFunc(subjects, func(a, b plan.CaveatSubject) int { return cmp.Compare(*b.Records, *a.Records) })
+		d.addCaveat(d.unsettledSurplusCaveat(subjects))
+	}
 }
 
 // newerTopics is the warning that target topics begin after the checkpoints, and that their records could not be read.

@@ -38,6 +38,8 @@ type TranslationResult struct {
 	StoredObstacles []int64
 	// Signs has, if the source is lost, what the target log alone shows. It is nil if nothing stands out.
 	Signs *account.TargetSigns
+	// FailedReads has, if the source is lost, the reads that might have lowered or refused the offset.
+	FailedReads []FailedRead
 	// ConsumedRanges is the part of the request's EarlierConsumption that the target log still has.
 	ConsumedRanges ledger.Ranges
 	// SyncBounds is the range in which the offset syncs place the translation; nil if they give none.

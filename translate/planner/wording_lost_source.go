@@ -2,10 +2,12 @@ package planner
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -38,6 +40,34 @@ func (d *Draft) unmeasuredLossCaveat() plan.Caveat {
 	}
 	return caveat(plan.CaveatUnknownDataLoss, nil, "unknown; replication from %s was last seen about %s ago",
 		d.from.Alias, finding.FormatAge(1000*last.AgeSeconds))
+}
+
+func (in *inputs) unsettledSurplusCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	counted := func(s plan.CaveatSubject) string {
+		return finding.FormatCount(*s.Records) + " in " + in.flow.TargetTopicName(s.Topic)
+	}
+	return caveat(plan.CaveatUnsettledSurplus, subjects,
+		"%s has extra records, at least %s. Groups skip them if another producer wrote them, and they are not repeats",
+		in.to.Alias, listSubjects(subjects, counted))
+}
+
+var optionalReadNames = map[OptionalRead]string{
+	LogVersions:       "topic IDs and leader epochs",
+	FirstTimestamps:   "the timestamps of the first records",
+	ActiveProducers:   "the list of producers",
+	CheckpointHistory: "the earlier checkpoints",
+	OffsetsByTime:     "offsets by timestamp",
+	TargetRecords:     "records",
+}
+
+func (in *inputs) failedReadsCaveat(reads []FailedRead, topics []string) plan.Caveat {
+	subjects := lists.Map(topics, func(topic string) plan.CaveatSubject { return plan.CaveatSubject{Topic: topic} })
+	onTarget := func(s plan.CaveatSubject) string { return in.flow.TargetTopicName(s.Topic) }
+	failures := lists.Map(reads, func(f FailedRead) string {
+		return fmt.Sprintf("Reading %s failed: %s", optionalReadNames[f.Read], f.Reason)
+	})
+	return caveat(plan.CaveatFailedReads, subjects,
+		"a sign of skipped records may have been missed in %s. %s", listSubjects(subjects, onTarget), strings.Join(failures, ". "))
 }
 
 func (n newerTopics) describe(*Draft) message {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -73,7 +74,7 @@ func (s skippedText) String() string {
 }
 
 func (e evidence) describeSkipped(p *plan.Plan, skipped countRange) skippedText {
-	text := skippedText{count: skipped.String(), conditions: plan.SkipConditions(e.assumptions), remarks: e.describeUnknowable(p)}
+	text := skippedText{count: skipped.String(), conditions: e.skipConditions(p), remarks: e.describeUnknowable(p)}
 	if e.assumptions&proof.AssumeSyncsCurrent == 0 && p.TrustsUnconfirmedSyncs() {
 		text.conditions = append(text.conditions, proof.AssumeSyncsCurrent.SkipConditions()...)
 	}
@@ -98,6 +99,30 @@ func (e evidence) describeSkipped(p *plan.Plan, skipped countRange) skippedText 
 		text.count += conjunction
 	}
 	return text
+}
+
+// skipConditions gives the number of the target's extra records, if it is known, in place of the general condition on them.
+func (e evidence) skipConditions(p *plan.Plan) []string {
+	surplus, isCounted := lists.Find(p.Caveats, func(c plan.Caveat) bool { return c.Kind == plan.CaveatUnsettledSurplus })
+	if !isCounted {
+		return plan.SkipConditions(e.assumptions)
+	}
+	const aboutExtraRecords = proof.AssumeOnlyReplicas | proof.AssumeSurplusIsRepeat | proof.AssumeDeletedOriginsConsumed
+	return append([]string{describeSurplus(p, surplus.Subjects)}, plan.SkipConditions(e.assumptions&^aboutExtraRecords)...)
+}
+
+func describeSurplus(p *plan.Plan, subjects []plan.CaveatSubject) string {
+	targetTopics := map[string]string{}
+	for _, r := range p.Rows() {
+		targetTopics[r.Topic] = r.TargetTopic
+	}
+	var counts []string
+	for _, s := range subjects {
+		if s.Records != nil {
+			counts = append(counts, finding.FormatCount(*s.Records)+" in "+targetTopics[s.Topic])
+		}
+	}
+	return fmt.Sprintf("another producer wrote extra records: %s has at least %s", p.To.Alias, formatIDs(counts))
 }
 
 // mayMissRewind reports whether the source is lost and an offset passes records, unless the state file's caveat says so.
@@ -174,4 +199,6 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatDeletedGroups:         "Deleted",
 	plan.CaveatTransforms:            "Transforms",
 	plan.CaveatUnreadRanges:          "Unread",
+	plan.CaveatUnsettledSurplus:      "Surplus",
+	plan.CaveatFailedReads:           "Unread",
 }

@@ -283,6 +283,9 @@ func (t *printer) planFindings() (found []*finding.Finding) {
 
 func (t *printer) writeCaveats() {
 	for _, c := range t.plan.Caveats {
+		if c.Kind == plan.CaveatUnsettledSurplus { // it is one of the conditions for a skip
+			continue
+		}
 		if next := t.opts.NextCommands; c.Kind == plan.CaveatUnreadRanges && next != nil && next.ReadAll != "" {
 			t.note(c.Message + ". To read them:")
 			t.writeIndentedCommand(next.ReadAll)

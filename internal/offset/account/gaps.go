@@ -55,6 +55,8 @@ type gap struct {
 	isSettled bool
 	// unread has the parts of the gap that a stream could still tell more about.
 	unread []proof.Range
+	// unreadSurplus is its surplus, if it lies between two pairs and only its unread records could explain that.
+	unreadSurplus int64
 	// isRefused is set if internal/offset/proof accepted no explanation for the whole gap, so it may hold records that only
 	// the target has.
 	isRefused bool
@@ -361,6 +363,9 @@ func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) 
 		return
 	}
 	g.unread = s.unreadPartsOf(*g)
+	if isBetweenPairs := !g.isHead && !g.isTail && !g.isRewind(); isBetweenPairs && s.hasUnexplainedSurplus(*g) && !s.target.IsRead(g.Range) {
+		g.unreadSurplus = g.surplus()
+	}
 	hasAllOrigins := s.Source.Start == 0 && s.source.IsRead(s.Source.Range) && !s.sourceIsCompacted
 	if g.isRefused && hasAllOrigins || g.reason == proof.Excused {
 		g.targetOnly = int64(len(s.unmatched(g.Range, checker, -1)))

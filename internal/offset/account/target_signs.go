@@ -16,6 +16,8 @@ const (
 	NewerRecords Sign = "newer-records"
 	// OtherProducer means that another producer's batches lie between those of MirrorMaker 2.
 	OtherProducer Sign = "other-producer"
+	// SurplusRecords means that the target has more distinct records below a checkpoint than the source had offsets.
+	SurplusRecords Sign = "surplus-records"
 )
 
 // clockToleranceMs allows for the difference between the clocks of a producer, MirrorMaker 2 and this process.
@@ -48,6 +50,8 @@ type TargetSigns struct {
 	// unlikeRecords is how many records the broker counts for such producers, if they had stopped by the last witness.
 	unlikeRecords int64
 	unread        ledger.Ranges
+
+	surpluses []Surplus
 }
 
 // HasOtherProducer reports whether another producer's records were found.
