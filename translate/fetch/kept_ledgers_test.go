@@ -52,7 +52,7 @@ func TestOnlyTheValidPartOfALedgerIsUsed(t *testing.T) {
 			source, target := statefile.LogMark{LogVersion: versions[p.from], End: 500}, statefile.LogMark{LogVersion: versions[p.to], End: 503}
 			stored := statefile.PackLedger(p.ledgerKey(), source, target, ledger.Partition{Entries: []proof.Entry{pairs}})
 			if c.change(&stored); c.isLost {
-				delete(l.clusters, p.from.Cluster)
+				l.clusters[p.from.Cluster] = Cluster{Client: wire.NewLostClient(p.from.Cluster)}
 				delete(versions, p.from)
 			}
 			ls := LedgersOf(&statefile.State{Ledgers: []statefile.Ledger{stored}})
@@ -73,7 +73,7 @@ func TestTargetOnlyRecordsAreKnownWithoutTheSource(t *testing.T) {
 		state := &statefile.State{Ledgers: ledgers.Export()}
 		state.Ledgers[0].Entries, state.Ledgers[0].TargetOnly = nil, []int64{120}
 		clusters := w.clusters()
-		clusters[0].Client = nil
+		clusters[0].Client = wire.NewLostClient("a")
 		for _, epoch := range []int32{0, 7} { // the second cannot be checked
 			state.Ledgers[0].Target.Epoch = epoch
 			answers, _, err := TranslateOffsets(t.Context(), clusters, requests, Options{CompareRecords: true, Ledgers: LedgersOf(state)})
@@ -120,7 +120,7 @@ func TestLedgerWithoutTopicIDsStoresOnlyItsDoubts(t *testing.T) {
 			ledgers.kept[key] = k
 		}
 		state, clusters := &statefile.State{Ledgers: ledgers.Export()}, w.clusters()
-		clusters[0].Client = nil
+		clusters[0].Client = wire.NewLostClient("a")
 		answers, _, err := TranslateOffsets(t.Context(), clusters, requests, Options{CompareRecords: true, Ledgers: LedgersOf(state)})
 		if err != nil || !slices.Equal(answers[0].StoredObstacles, []int64{120, 129}) || len(state.Ledgers[0].Entries) > 0 {
 			t.Errorf("%+v, %+v, %v", state.Ledgers, answers, err)

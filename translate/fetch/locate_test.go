@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -143,7 +144,7 @@ func TestSourceLost(t *testing.T) {
 		w.b.produce(t, syncRecord(t, 0, 0, 3), syncRecord(t, 0, 100, 103), syncRecord(t, 0, 200, 203))
 		p := w.position("g", 0, 150)
 		p.Syncs.Cluster = "b"
-		withoutSource := []Cluster{{Alias: "a"}, {Alias: "b", Client: w.b.read}}
+		withoutSource := []Cluster{{Alias: "a", Client: wire.NewLostClient("a")}, {Alias: "b", Client: w.b.read}}
 		as, _, err := TranslateOffsets(t.Context(), withoutSource, []planner.TranslationRequest{p}, Options{CompareRecords: true})
 		if err != nil {
 			t.Fatal(err)
@@ -162,7 +163,7 @@ func TestSourceLost(t *testing.T) {
 		p.Syncs.Cluster = "a"
 		q := p
 		q.Offset = 250
-		if as, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {Alias: "b", Client: w.b.read}},
+		if as, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a", Client: wire.NewLostClient("a")}, {Alias: "b", Client: w.b.read}},
 			[]planner.TranslationRequest{p, q}, older); err != nil {
 			t.Fatal(err)
 		}
@@ -178,7 +179,7 @@ func TestSourceLost(t *testing.T) {
 			t.Errorf("a source that answers is not given up: %+v %v", as[0].SyncBounds, err)
 		}
 		p.Syncs.Cluster = "b"
-		if _, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a", Client: w.a.read}, {Alias: "b"}},
+		if _, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a", Client: w.a.read}, {Alias: "b", Client: wire.NewLostClient("b")}},
 			[]planner.TranslationRequest{p}, Options{}); err == nil {
 			t.Error("a target that is not there must fail")
 		}

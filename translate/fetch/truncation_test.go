@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -106,7 +107,7 @@ func TestAnEpochThatCannotBeCheckedIsReported(t *testing.T) {
 	fakekafka.Bubble(t, func(t *testing.T) {
 		w := afterElection(t)
 		w.a.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetForLeaderEpoch}, Err: kerr.TopicAuthorizationFailed, Count: -1})
-		for name, clusters := range map[string][]Cluster{"denied": w.clusters(), "lost": {{Alias: "a"}, {Alias: "b", Client: w.b.read}}} {
+		for name, clusters := range map[string][]Cluster{"denied": w.clusters(), "lost": {{Alias: "a", Client: wire.NewLostClient("a")}, {Alias: "b", Client: w.b.read}}} {
 			as, _, err := TranslateOffsets(t.Context(), clusters, []planner.TranslationRequest{w.withEpoch(550, 0), w.position("g", 0, 550)}, Options{})
 			if err != nil || !as[0].EpochUnchecked || as[0].ResumeAt != nil || as[1].EpochUnchecked {
 				t.Errorf("%s: %+v, %v", name, as, err)
