@@ -119,6 +119,7 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 	}
 	if o.Pacers != nil {
 		cfg.Pacer = o.Pacers.For(alias, o.ReadLimit, o.note)
+		cfg.Pacer.SetPrincipal(set.Principal())
 	}
 	if file == "" {
 		cfg.WrittenKey = own.writtenKey
