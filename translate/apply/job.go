@@ -219,9 +219,10 @@ func clonePlan(p *plan.Plan) *plan.Plan {
 // authorOf says who may have made a commit that the plan did not expect. A plan has MirrorMaker 2's translation, but
 // not its later checkpoints.
 func (p *partitionJob) authorOf(commit plan.CommittedOffset, g LiveGroup) committer.Author {
-	var sync committer.GroupOffsetSync
+	// The checkpoint that was due when the plan was made may have been committed, and replaced in its topic, since.
+	sync := committer.GroupOffsetSync{Checkpoints: slices.Clone(p.plan.DueCheckpoints)}
 	if p.plan.MM2Offset != nil {
-		sync.Checkpoints = []int64{*p.plan.MM2Offset}
+		sync.Checkpoints = append(sync.Checkpoints, *p.plan.MM2Offset)
 	}
 	return g.AuthorOf(commit, sync)
 }
