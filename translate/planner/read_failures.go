@@ -47,12 +47,24 @@ func (d *Draft) readFailureFindings(answers []TranslationResult) (findings []fin
 		}
 	}
 
+	if d.sel.SourceLost && !d.hasRefusedRow() { // a failover goes on, and reportFailedReads names them
+		delete(byCode, codes.ClusterUnreachable)
+	}
 	for _, code := range slices.Sorted(maps.Keys(byCode)) {
 		f := d.finding(d.state(unreadRecords{byCode[code], len(answers)}))
 		f.Severity = max(f.Severity, finding.Warning)
 		findings = append(findings, f)
 	}
 	return findings
+}
+
+func (d *Draft) hasRefusedRow() bool {
+	for x := range d.rows {
+		if x.problem != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // failedRequest is the problem that a request has failed or timed out, and so caused a refusal.

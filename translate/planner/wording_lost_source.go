@@ -52,6 +52,11 @@ func (in *inputs) unsettledSurplusCaveat(subjects []plan.CaveatSubject) plan.Cav
 }
 
 var optionalReadNames = map[OptionalRead]string{
+	Translation:       "the offset syncs or the records near them",
+	Checkpoints:       "the checkpoints",
+	MirrorMakerState:  "MirrorMaker 2's state",
+	CommitTimes:       "the commit times",
+	OtherFacts:        "other facts",
 	LogVersions:       "topic IDs and leader epochs",
 	FirstTimestamps:   "the timestamps of the first records",
 	ActiveProducers:   "the list of producers",

@@ -16,7 +16,7 @@ var requiredRequests = []string{"ApiVersions", "Metadata", "ListOffsets", "FindC
 	"OffsetCommit", "Fetch", "Fetch a.checkpoints.internal"}
 
 // guardingRequests can lower or refuse an offset, so the screen must name their failure.
-var guardingRequests = []string{"Fetch mm2-offset-syncs.a.internal", "Fetch __consumer_offsets"}
+var guardingRequests = []string{"Fetch mm2-offset-syncs.a.internal", "Fetch mm2-status.a.internal", "Fetch connect-status", "DescribeProducers"}
 
 // idleEnding is a healthy estate whose offset syncs on the target are minutes ahead of its checkpoints.
 func idleEnding(onConnect, hasState bool) ending {
