@@ -105,3 +105,15 @@ func TestEncodedDataOfASecretIsChecked(t *testing.T) {
 	expectHidden(t, "s.yaml", start+"|\n"+indented(encoded[:76]+"\n"+encoded[76:]), "s.yaml:4:19: error MM2D-301")
 	expectHidden(t, "s.yaml", start+`"`+encoded, "MM2D-501")
 }
+
+func TestInvalidTerraformIsNotQuoted(t *testing.T) {
+	const connector = `resource "x" "m" { config = { "connector.class" = "` + mirrorClass + `", "source.cluster.alias" = "a" } }` + "\n"
+	for _, value := range []string{`"ab\qHIDDEN"`, `"HIDDEN",`, `"pa${HIDDEN"`, `"HIDDEN" x`, `"HIDDEN`, `"%{HIDDEN}"`} {
+		variable := "variable \"login\" {\n  default = " + value + "\n}\n"
+		expectHidden(t, "main.tf", variable+connector, "main.tf:2:")
+		expectHidden(t, "main.tf", "# {{ generated }}\n"+variable+connector, "MM2D-528")
+	}
+	for _, value := range []string{`"ab\uHIDDEN"`, `"HIDDEN" x`, `HIDDEN`} {
+		expectHidden(t, "main.tf.json", `{"variable": {"login": {"default": `+value+`}}, "resource": `+openConnector+`"a": 1}}`, "Invalid JSON.")
+	}
+}

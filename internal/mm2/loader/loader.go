@@ -151,9 +151,10 @@ type loader struct {
 	Result
 	version mm2.Version
 
-	// These two are for QuotableOf, which loads a single file.
-	scriptLines       map[int][]byte // by number, what may be shown of the lines of embedded scripts
-	hasUnparsableText bool
+	// These are for QuotableOf, which loads a single file.
+	scriptLines        map[int][]byte // by number, what may be shown of the lines of embedded scripts
+	hasUnparsableText  bool
+	isInvalidTerraform bool
 }
 
 func newLoader(v mm2.Version) *loader {

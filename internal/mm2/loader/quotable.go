@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
-// Quotable is the part of a file that a report may quote: no command of a script, and nothing of a Kubernetes Secret. The values of
-// secret settings still have to be masked.
+// Quotable is the part of a file that a report may quote: no command of a script, nothing of a Kubernetes Secret, and nothing of
+// Terraform that cannot be parsed. The values of secret settings still have to be masked.
 type Quotable struct {
 	Text []byte // on the lines of the file
 	// IsExtract is true if an edit of Text would not fit the file.
@@ -52,6 +52,9 @@ func quotableText(f File, text []byte) []byte {
 	}
 	l := newLoader(mm2.Version{})
 	l.loadFile(f)
+	if l.isInvalidTerraform { // the value of a variable or a parameter has no key that marks it as secret
+		return blank(text)
+	}
 	if f.Extract == nil || slices.ContainsFunc(f.Extract.documents, func(d *document) bool { return d.kind == yamlDocument }) {
 		text = l.withoutEmbeddedCommands(text)
 	}

@@ -25,6 +25,11 @@ var nestingFields = []string{"spec", "clusters", "target", "mirrors", "source", 
 // IsTerraformConfig reports whether b is a Terraform file that mentions a MirrorMaker 2 configuration.
 func IsTerraformConfig(b []byte) bool { return confdoc.IsTerraform(b) && terraformMentionsMM2(b) }
 
+// isTerraformJSON goes by the name, since nothing else marks Terraform's JSON syntax in a file that cannot be parsed.
+func isTerraformJSON(name string) bool {
+	return strings.HasSuffix(name, ".tf.json") || strings.HasSuffix(name, ".tfvars.json") || strings.HasSuffix(name, ".tfstate")
+}
+
 func (l *loader) loadTerraform(f File) {
 	root, err := confdoc.ParseTerraform(f.Name, f.Bytes)
 	if err != nil {
@@ -79,7 +84,7 @@ var otherTemplateLanguage = lazy.MustCompile(`\{\{|\{%|<%`)
 
 // addTerraformFailure records a syntax error, unless the file is a template, which may be valid once it is rendered.
 func (l *loader) addTerraformFailure(f File, err error) {
-	l.hasUnparsableText = true
+	l.hasUnparsableText, l.isInvalidTerraform = true, true
 	e := newParseError(f, err)
 	if otherTemplateLanguage.Match(f.Bytes) {
 		l.add(Unread{Reason: UnparsableTemplate, At: e.At})

@@ -76,6 +76,10 @@ func (l *loader) addParseFailure(f File, err error, isTemplate bool, linesBefore
 	l.hasUnparsableText = true
 	e := newParseError(f, err)
 	e.At.Line += linesBefore
+	if isTerraformJSON(f.Name) {
+		l.isInvalidTerraform = true
+		e.Reason = "invalid JSON" // the decoder quotes what it has stopped at
+	}
 	if !isTemplate {
 		var placeholders []int
 		for _, at := range valuePlaceholder.FindAllIndex(f.Bytes, -1) {
