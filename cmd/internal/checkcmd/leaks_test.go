@@ -2,6 +2,7 @@ package checkcmd
 
 import (
 	"encoding/base64"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -116,4 +117,18 @@ func TestInvalidTerraformIsNotQuoted(t *testing.T) {
 	for _, value := range []string{`"ab\uHIDDEN"`, `"HIDDEN" x`, `HIDDEN`} {
 		expectHidden(t, "main.tf.json", `{"variable": {"login": {"default": `+value+`}}, "resource": `+openConnector+`"a": 1}}`, "Invalid JSON.")
 	}
+}
+
+func TestLineWithOtherDataIsNotQuoted(t *testing.T) {
+	const (
+		connector = `{"name": "m", "config": ` + openConnector + `"tasks.max": "four"}}`
+		want      = `"four" is not a 32-bit integer`
+	)
+	expectHidden(t, "main.tf.json", `{"variable": {"login": {"default": "HIDDEN"}}, "resource": {"x": {"m": `+connector+`}}}`, want)
+	expectHidden(t, "plan.json", `{"variables": {"login": {"value": "HIDDEN"}}, "planned_values": [`+connector+`]}`, want)
+	expectHidden(t, "all.json", `[{"name": "db", "config": {"connector.class": "Jdbc", "login": "HIDDEN"}}, `+connector+`]`, want)
+	expectHidden(t, "main.tf", `locals { all = { login = "HIDDEN", m = `+connector+" } }\n", want)
+	properties := strconv.Quote(soundConfig + "tasks.max = four\n")
+	expectHidden(t, "map.json", `{"kind": "ConfigMap", "data": {"login": "HIDDEN", "mm2.properties": `+properties+`}}`, want)
+	expectHidden(t, "alone.json", connector, `1 | {"name": "m", "config"`)
 }

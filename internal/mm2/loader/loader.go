@@ -152,7 +152,8 @@ type loader struct {
 	version mm2.Version
 
 	// These are for QuotableOf, which loads a single file.
-	scriptLines        map[int][]byte // by number, what may be shown of the lines of embedded scripts
+	scriptLines        map[int][]byte  // by number, what may be shown of the lines of embedded scripts
+	roots              []*confdoc.Node // of the file's own JSON, YAML or Terraform
 	hasUnparsableText  bool
 	isInvalidTerraform bool
 }

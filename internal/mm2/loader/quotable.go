@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
-// Quotable is the part of a file that a report may quote: no command of a script, nothing of a Kubernetes Secret, and nothing of
-// Terraform that cannot be parsed. The values of secret settings still have to be masked.
+// Quotable is the part of a file that a report may quote: no command of a script, nothing of a Kubernetes Secret or of Terraform
+// that cannot be parsed, and no line that the configuration shares with other data. The values of secret settings still have to be masked.
 type Quotable struct {
 	Text []byte // on the lines of the file
 	// IsExtract is true if an edit of Text would not fit the file.
@@ -58,7 +58,7 @@ func quotableText(f File, text []byte) []byte {
 	if f.Extract == nil || slices.ContainsFunc(f.Extract.documents, func(d *document) bool { return d.kind == yamlDocument }) {
 		text = l.withoutEmbeddedCommands(text)
 	}
-	if text = confdoc.WithoutSecrets(text); !l.hasUnparsableText && !slices.ContainsFunc(l.Items, isParseError) {
+	if text = l.withoutSharedLines(confdoc.WithoutSecrets(text)); !l.hasUnparsableText && !slices.ContainsFunc(l.Items, isParseError) {
 		return text
 	}
 	lines := strings.Split(string(text), "\n")

@@ -36,6 +36,7 @@ func (l *loader) loadTerraform(f File) {
 		l.addTerraformFailure(f, err)
 		return
 	}
+	l.roots = append(l.roots, root)
 	defer l.addUnreadExpressions(f, len(l.Items))
 	template := l.Templates[f.Name]
 	template.scan(nil, f.Bytes)

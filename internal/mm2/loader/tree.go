@@ -44,6 +44,9 @@ func (l *loader) loadJSONOrYAML(f File, format confdoc.Format, linesBefore int) 
 			moveDown(d.Root, linesBefore)
 		}
 	}
+	for _, d := range docs {
+		l.roots = append(l.roots, d.Root)
+	}
 	l.loadDocuments(File{Name: f.Name, Bytes: text}, docs)
 }
 
