@@ -132,3 +132,20 @@ func TestLineWithOtherDataIsNotQuoted(t *testing.T) {
 	expectHidden(t, "map.json", `{"kind": "ConfigMap", "data": {"login": "HIDDEN", "mm2.properties": `+properties+`}}`, want)
 	expectHidden(t, "alone.json", connector, `1 | {"name": "m", "config"`)
 }
+
+func TestRestOfALineThatAScriptHasBegunIsNotRead(t *testing.T) {
+	const start = "#!/bin/sh\ncat > f <<E\n" + soundConfig + "E\n"
+	for _, beginning := range []string{
+		`echo -n 'a.ssl.key.password=' >> f`,
+		`echo -en "a.ssl.key.password=" >> f`,
+		`echo -e 'a.ssl.key.password=\c' >> f`,
+		`printf 'a.ssl.key.password=' >> f`,
+		`printf '%s=' a.ssl.key.password | sudo tee -a f`,
+		`{ echo; echo -n 'a.ssl.key.password='; } >> f`,
+	} {
+		for _, rest := range []string{"echo HIDDEN >> f", "cat >> f <<E\nHIDDEN.x=1\nE"} {
+			expectHidden(t, "s.sh", start+beginning+"\n"+rest+"\necho 'tasks.max = four' >> f\n", `"four" is not a 32-bit integer`)
+		}
+	}
+	expectHidden(t, "s.sh", start+`printf 'a.ssl.key.password=%s\n' HIDDEN >> f`+"\necho 'tasks.max = four' >> f\n", `"four" is not`)
+}

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
 // literal is a text that a script spells out, as a here-document or as a word, and what the script does with it.
@@ -24,6 +26,8 @@ type writtenFile struct {
 	isPartial bool
 	// content is nil unless the file is exactly one literal, and no command has named the file since.
 	content *literal
+	// endsMidLine is true if what is appended next may continue a line that the script does not spell out.
+	endsMidLine bool
 }
 
 // commands follows the literals of a script through pipes, variables and files. It runs nothing, and knows only commands that pass a
@@ -167,7 +171,7 @@ func (c *commands) addStatement(s *syntax.Stmt, branch syntax.Node) {
 		case isOutput && r.Op == syntax.RdrOut && printsNothing:
 			c.empty(c.textOf(r.Word))
 		case isOutput && (r.Op == syntax.RdrOut || r.Op == syntax.AppOut):
-			c.write(c.textOf(r.Word), c.outputOf(s), r.Op == syntax.AppOut)
+			c.write(c.textOf(r.Word), c.outputOf(s), r.Op == syntax.AppOut).endsMidLine = c.mayOmitLineBreak(s)
 		}
 	}
 	if len(arguments) == 0 {
@@ -175,7 +179,7 @@ func (c *commands) addStatement(s *syntax.Stmt, branch syntax.Node) {
 	}
 	switch last := c.textOf(arguments[len(arguments)-1]); name {
 	case "tee":
-		c.write(last, c.inputOf(s), arguments[0].Lit() == "-a")
+		c.write(last, c.inputOf(s), arguments[0].Lit() == "-a").endsMidLine = c.mayOmitLineBreak(s)
 	case "sed":
 		if slices.ContainsFunc(arguments, editsInPlace) && c.files[baseName(last)] != nil {
 			c.write(last, nil, true)
@@ -203,11 +207,14 @@ func (c *commands) empty(name string) {
 	c.files[baseName(name)] = &writtenFile{path: name}
 }
 
-// write notes that a command writes to a file. text is nil if it is unknown.
-func (c *commands) write(name string, text *literal, isAppended bool) {
+// write notes that a command writes to a file, and returns the file. text is nil if it is unknown.
+func (c *commands) write(name string, text *literal, isAppended bool) *writtenFile {
 	name = path.Clean(name)
 	f := c.files[baseName(name)]
 	if isKnown := f != nil && f.path == name; isKnown && isAppended {
+		if f.endsMidLine {
+			text = nil // it is the rest of a value, which may be a password
+		}
 		f.content, f.isPartial = nil, f.isPartial || text == nil
 	} else {
 		f = &writtenFile{path: name, isPartial: isAppended || text == nil}
@@ -219,7 +226,27 @@ func (c *commands) write(name string, text *literal, isAppended bool) {
 	if text != nil {
 		text.file = f
 	}
+	return f
 }
+
+// mayOmitLineBreak reports whether a statement is, or passes on, an echo or printf whose output may end within a line.
+func (c *commands) mayOmitLineBreak(s *syntax.Stmt) bool {
+	if block, isBlock := s.Cmd.(*syntax.Block); isBlock && len(block.Stmts) > 0 {
+		return c.mayOmitLineBreak(block.Stmts[len(block.Stmts)-1])
+	}
+	switch name, arguments := callOf(s); {
+	case name == "printf" && len(arguments) > 0:
+		format := c.textOf(arguments[0])
+		return !strings.HasSuffix(format, `\n`) && !strings.HasSuffix(format, "\n")
+	case name == "echo":
+		return slices.ContainsFunc(arguments, func(word *syntax.Word) bool { return suppressesLineBreak.MatchString(c.textOf(word)) })
+	}
+	from := c.pipedFrom[s]
+	return from != nil && c.mayOmitLineBreak(from)
+}
+
+// suppressesLineBreak matches an argument of echo.
+var suppressesLineBreak = lazy.MustCompile(`^-[eE]*n[neE]*$|\\c`)
 
 func (c *commands) assign(a *syntax.Assign) {
 	switch {
