@@ -32,6 +32,9 @@ func ContainsSecret(line string) bool { return MaskSecrets(line) != line }
 
 // MaskSecrets redacts a configuration line from its first secret value onwards. Placeholders such as ${file:...} are not secrets.
 func MaskSecrets(line string) string {
+	if start := secret.PrivateKeyStart(line); start >= 0 {
+		line = line[:start] + secret.Mask
+	}
 	if at := secretSetting.FindStringIndex(line); at != nil && isLiteral(line[at[1]:]) {
 		return line[:at[1]] + secret.Mask
 	}

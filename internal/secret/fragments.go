@@ -70,7 +70,9 @@ func FindFragments(lines []string) map[int]int {
 	return fragments
 }
 
-func hasSecretKey(line string) bool { return MayContainKey(line) && mentionsSecret.MatchString(line) }
+func hasSecretKey(line string) bool {
+	return MayContainKey(line) && (mentionsSecret.MatchString(line) || PrivateKeyStart(line) >= 0)
+}
 
 // continuesQuoted reports whether the line break lies directly before a quoted value, or within it.
 func continuesQuoted(previous, line string) bool {

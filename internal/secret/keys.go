@@ -11,13 +11,13 @@ import (
 // secret. They include common misspellings and the keys of third parties.
 const (
 	PasswordWords = `(?:pass?w(?:or)?d|pwd|passphrase|(?:key|store)[._-]?pass|secret)`
-	KeyWords      = `(?:` + PasswordWords + `|token|credential|jaa?ss?\.\w+|user\.info|licen[sc]e|keystore\.key|` +
+	KeyWords      = `(?:` + PasswordWords + `|token|credential|jaa?ss?\.\w+|user\.info|licen[sc]e|keystore\.key|key[._-]pem|oauthbearer\.config\b|` +
 		`(?:api|access|private|account)[._-]?key|[a-xz0-9._-]pass\b|[._-]pw\b)` // dbpass, but not bypass
 )
 
 // keyWordParts has a part of every match of KeyWords.
 var keyWordParts = []string{
-	"pas", "pw", "secret", "token", "credential", "jas", "jaas", "user.info", "licen", "key",
+	"pas", "pw", "secret", "token", "credential", "jas", "jaas", "user.info", "licen", "key", "oauthbearer",
 }
 
 var (

@@ -34,7 +34,7 @@ var (
 )
 
 // MaskMessage hides what looks like a secret in free text, such as a log message or a stack trace: the values of secret
-// settings, logins in URLs, and HTTP authorization.
+// settings, private keys, logins in URLs, and HTTP authorization.
 func MaskMessage(text string) string {
 	// The quick tests usually avoid the slow regular expressions.
 	if lower := strings.ToLower(text); strings.Contains(lower, "basic") || strings.Contains(lower, "bearer") {
@@ -46,6 +46,7 @@ func MaskMessage(text string) string {
 	if strings.Contains(text, "curl") {
 		text = loginOfCurl.ReplaceAllString(text, "${1}"+Mask)
 	}
+	text = maskSpans(text, findPrivateKeys(text))
 	values := lists.Map(findSettings(text), func(setting quotedSetting) span { return setting.span })
 	if text = maskSpans(text, values); strings.Contains(text, "@") {
 		text = loginInURL.ReplaceAllString(text, "${1}"+Mask+"@")

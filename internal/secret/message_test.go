@@ -16,6 +16,7 @@ func TestMaskMessage(t *testing.T) {
 		`&quot;token&quot;: &quot;made up&quot; x`:        `&quot;token&quot;: [removed] x`,
 		`token: Bearer made-up x`:                         `token: [removed] [removed] x`,
 		`https:\/\/u:made/up@host x`:                      `https:\/\/[removed]@host x`,
+		`bad -----BEGIN EC PRIVATE KEY----- made up`:      `bad -----BEGIN EC PRIVATE KEY-----[removed]`,
 		`keystore password was incorrect`:                 `keystore password was incorrect`,
 	} {
 		if got := MaskMessage(text); got != want || MaskMessage(got) != got {

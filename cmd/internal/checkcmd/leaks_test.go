@@ -149,3 +149,12 @@ func TestRestOfALineThatAScriptHasBegunIsNotRead(t *testing.T) {
 	}
 	expectHidden(t, "s.sh", start+`printf 'a.ssl.key.password=%s\n' HIDDEN >> f`+"\necho 'tasks.max = four' >> f\n", `"four" is not`)
 }
+
+func TestPrivateKeyIsHiddenUnderAnyName(t *testing.T) {
+	const broken = soundConfig + "tasks.max = four\n"
+	expectHidden(t, "f", broken+"a.ssl.key.pem = HIDDEN\n", "a.ssl.key.pem = [removed]")
+	for _, lineBreak := range []string{`\n`, " ", "\n", " \\\n  "} {
+		key := strings.Join([]string{"-----BEGIN RSA PRIVATE KEY-----", "HIDDEN", "HIDDEN==", "-----END RSA PRIVATE KEY-----"}, lineBreak)
+		expectHidden(t, "f", broken+"a.ssl.identity = "+key+"\n", "a.ssl.identity")
+	}
+}
