@@ -42,26 +42,5 @@ func restoreAliasPlaceholders(f *finding.Finding, placeholderByName map[string]s
 	for name, text := range placeholderByName {
 		pairs = append(pairs, name, text)
 	}
-	replacer := strings.NewReplacer(pairs...)
-	restore := func(texts ...*string) {
-		for _, text := range texts {
-			*text = replacer.Replace(*text)
-		}
-	}
-
-	restore(&f.Flow, &f.Cause, &f.Consequence, &f.Subject.Key)
-	for i := range f.Subjects {
-		restore(&f.Subjects[i].Key)
-	}
-	for i := range f.Fixes {
-		parts := &f.Fixes[i].Parts
-		restore(&f.Fixes[i].Text, &parts.Caution, &parts.Paraphrase, &parts.Alternative)
-		for j := range f.Fixes[i].Steps {
-			step := &f.Fixes[i].Steps[j]
-			restore(&step.Text, &step.Rename, &step.NewKey, &step.Remove)
-			for k := range step.Properties {
-				restore(&step.Properties[k].Name)
-			}
-		}
-	}
+	rewriteTexts(f, strings.NewReplacer(pairs...).Replace)
 }

@@ -70,3 +70,28 @@ func quotedList(list []string) string {
 	}
 	return strings.Join(quoted, " and ")
 }
+
+// rewriteTexts passes each text of a finding that may repeat the user's words through rewrite.
+func rewriteTexts(f *finding.Finding, rewrite func(string) string) {
+	apply := func(texts ...*string) {
+		for _, text := range texts {
+			*text = rewrite(*text)
+		}
+	}
+
+	apply(&f.Flow, &f.Cause, &f.Consequence, &f.Subject.Key)
+	for i := range f.Subjects {
+		apply(&f.Subjects[i].Key)
+	}
+	for i := range f.Fixes {
+		parts := &f.Fixes[i].Parts
+		apply(&f.Fixes[i].Text, &parts.Caution, &parts.Paraphrase, &parts.Alternative)
+		for j := range f.Fixes[i].Steps {
+			step := &f.Fixes[i].Steps[j]
+			apply(&step.Text, &step.Rename, &step.NewKey, &step.Remove)
+			for k := range step.Properties {
+				apply(&step.Properties[k].Name)
+			}
+		}
+	}
+}
