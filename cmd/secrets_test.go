@@ -163,6 +163,8 @@ func TestMarkedSecretsAppearNowhere(t *testing.T) {
 			input:    "IN/source.json IN/checkpoint.json IN/worker.properties",
 			commands: slices.Concat(offlineCommands, clusterCommands[:2]),
 		},
+		{input: "IN/logins.properties", commands: slices.Concat(offlineCommands, diagnosingCommands), isWatched: true},
+		{input: "--offline IN/logins.properties IN/mm2.log", commands: diagnosingCommands},
 		{input: "IN/msk.json", commands: slices.Concat(offlineCommands, diagnosingCommands)},
 		{input: "IN/main.tf", commands: slices.Concat(offlineCommands, diagnosingCommands)},
 		{input: "IN/mm2.yaml", commands: offlineCommands},

@@ -27,7 +27,7 @@ func mustRedact(key, value string) bool {
 		_, err := jaas.Parse(value)
 		return err != nil // the name of a secret option may be what is broken
 	}
-	return secret.IsKey(key) || finding.ContainsSecret(value)
+	return secret.IsKey(key) || finding.ContainsSecret(value) || secret.MaskLoginsOfSetting(key, value) != value
 }
 
 var jaasSecret = lazy.MustCompile(`(?i)(?:password|secret|clientSecret|oauth\.client\.secret)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s;"']+))`)

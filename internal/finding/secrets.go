@@ -7,11 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
-// These patterns match sensitive settings (also on the continuation lines of a JAAS configuration) and passwords in
-// addresses.
+// These patterns match sensitive settings (also on the continuation lines of a JAAS configuration).
 var (
 	secretSetting     = lazy.MustCompile(`(?i)(?:` + keyBeforeSpace + `|` + keyBeforeSeparator + `)["']?`)
-	urlPassword       = lazy.MustCompile(`(://)[^\s/:@]*:\S+@|(^|[\s"'=,])[\w.%-]+:[^\s/]\S*@([\w.\[\]:-]+:\d+\b)`)
 	keyMaterial       = lazy.MustCompile(`[A-Za-z0-9+/=]{40,}`) // a line of a PEM file
 	placeholders      = lazy.MustCompile(`^` + reference + `["',;\s]*$`)
 	singlePlaceholder = lazy.MustCompile(`^\s*` + reference + `\s*$`)
@@ -46,16 +44,5 @@ func isLiteral(value string) bool {
 	return strings.TrimSpace(strings.Trim(value, `"',;`)) != "" && !placeholders.MatchString(value)
 }
 
-// MaskURLPasswords redacts the credentials in SCHEME://USER:PASSWORD@HOST and USER:PASSWORD@HOST:PORT. Passwords are often unescaped, so
-// everything up to the last @ of the word is removed.
-func MaskURLPasswords(text string) string {
-	if !strings.Contains(text, "@") {
-		return text
-	}
-	return urlPassword.ReplaceAllStringFunc(text, func(address string) string {
-		if address == "://USER:PASSWORD@" { // the literal example used in help texts
-			return address
-		}
-		return urlPassword.ReplaceAllString(address, "${1}${2}"+secret.Mask+"@${3}")
-	})
-}
+// MaskURLPasswords redacts the credentials in the addresses of a text.
+func MaskURLPasswords(text string) string { return secret.MaskLogins(text) }

@@ -75,7 +75,8 @@ func (s SecretLines) addProperties(text []byte) {
 		switch {
 		case e.Line == cutOffAt:
 			s.add(e.Line, e.Column, e.EndLine)
-		case secret.IsKey(e.Key) && (isLiteral(e.Value) || endsInBackslash), spansLines && ContainsSecret(e.Value):
+		case secret.IsKey(e.Key) && (isLiteral(e.Value) || endsInBackslash), spansLines && ContainsSecret(e.Value),
+			hasUnrecognisedLogin(e.Key, e.Value):
 			s.add(e.ValueLine, e.ValueColumn, e.EndLine)
 		default:
 			continue
@@ -92,7 +93,7 @@ func (s SecretLines) addFields(docs []confdoc.Doc, lines []string) {
 	for _, d := range docs {
 		d.Root.Walk(func(_ []string, f confdoc.Field) {
 			keyLines = append(keyLines, f.Line)
-			isSecret := secret.IsKey(f.Key) && isLiteral(f.Value.ScalarText())
+			isSecret := secret.IsKey(f.Key) && isLiteral(f.Value.ScalarText()) || hasUnrecognisedLogin(f.Key, f.Value.ScalarText())
 			if f.Value.IsScalar() && (isSecret || embedsSecret(f.Value, lines)) {
 				values = append(values, f.Value)
 			}
@@ -106,6 +107,12 @@ func (s SecretLines) addFields(docs []confdoc.Doc, lines []string) {
 		}
 		s.add(v.Line, v.Column, lastLine)
 	}
+}
+
+// hasUnrecognisedLogin reports whether an address has a login that its line alone does not show, as one with a space.
+func hasUnrecognisedLogin(key, value string) bool {
+	key = strings.Trim(key, `"'`) // a line of Terraform is read as properties, with its quotes
+	return secret.MaskLoginsOfSetting(key, value) != secret.MaskLogins(value)
 }
 
 // embedsSecret reports whether a string holds properties with a secret, on other lines than those of the file. The

@@ -29,12 +29,11 @@ var (
 
 	xmlElement    = lazy.MustCompile(`(?i)(<[\w.:-]*` + PasswordWords + `>)[^<\n]+(</)`)
 	loginOfCurl   = lazy.MustCompile(`(\s(?:-u|--user)[ =][^\s:]+:)\S+`)
-	loginInURL    = lazy.MustCompile(`(:\\*/\\*/)(?:[^\s/:@]*:\S+|[^\s/:@]+)@`) // the user may be a token
 	authorization = lazy.MustCompile(`(?i)\b((?:Basic|Bearer)\s+)(?:[\w.~+=-]|\\*/){6,}`)
 )
 
 // MaskMessage hides what looks like a secret in free text, such as a log message or a stack trace: the values of secret
-// settings, private keys, logins in URLs, and HTTP authorization.
+// settings, private keys, logins in addresses, and HTTP authorization.
 func MaskMessage(text string) string {
 	// The quick tests usually avoid the slow regular expressions.
 	if lower := strings.ToLower(text); strings.Contains(lower, "basic") || strings.Contains(lower, "bearer") {
@@ -48,10 +47,7 @@ func MaskMessage(text string) string {
 	}
 	text = maskSpans(text, findPrivateKeys(text))
 	values := lists.Map(findSettings(text), func(setting quotedSetting) span { return setting.span })
-	if text = maskSpans(text, values); strings.Contains(text, "@") {
-		text = loginInURL.ReplaceAllString(text, "${1}"+Mask+"@")
-	}
-	return text
+	return MaskLogins(maskSpans(text, values))
 }
 
 // span is a range of bytes in a text.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -19,9 +20,10 @@ type Passwords struct {
 // passwordKey is narrower than IsKey. The values of secretName or credentials.source are needed to understand a log.
 var passwordKey = lazy.MustCompile(`(?i)` + KeyWords + `s?$`)
 
-// AddSetting adds the value of a secret setting, and the passwords inside it, such as those of a JAAS line.
+// AddSetting adds the value of a secret setting, and the passwords inside any value, such as those of a JAAS line or an address.
 func (p *Passwords) AddSetting(key, value string) {
 	if !MayContainKey(key) || !passwordKey.MatchString(key) {
+		p.AddWithin(key, value)
 		return
 	}
 	p.Add(New(value))
@@ -32,6 +34,45 @@ func (p *Passwords) AddSetting(key, value string) {
 	}
 	if _, password, hasUser := strings.Cut(value, ":"); hasUser && strings.HasSuffix(key, "user.info") {
 		p.Add(New(password))
+	}
+}
+
+// AddWithin adds the secrets inside a value that is none as a whole: a login, a parameter of a URL, or a private key.
+func (p *Passwords) AddWithin(key, value string) {
+	for _, login := range findLoginsOfSetting(key, value) {
+		p.addLogin(value[login.start:login.end])
+	}
+	for _, content := range findPrivateKeys(value) {
+		p.addWords(value[content.start:content.end])
+	}
+	for _, option := range findSettings(value) {
+		// After a colon, it may be the port of a host or the key of a config provider.
+		if !strings.HasSuffix(value[:option.start], "=") || placeholder.MatchString(option.value) {
+			continue
+		}
+		password := strings.TrimRight(option.value, `"'`) // a quote may close the whole value
+		if p.addWords(password); len(password) < distinctiveLen {
+			p.Add(New(option.key + "=" + password)) // the value alone may pass for a word of the message
+		}
+	}
+}
+
+// addLogin takes USER:PASSWORD. In a list, that reaches over all addresses up to the last one with a login.
+func (p *Passwords) addLogin(login string) {
+	p.addWords(login)
+	if _, password, hasUser := strings.Cut(login, ":"); hasUser && !placeholder.MatchString(password) {
+		p.Add(New(password))
+	}
+}
+
+// addWords adds a secret and its parts, since Kafka splits a list at each comma, and quotes only the element that it rejects.
+func (p *Passwords) addWords(text string) {
+	p.Add(New(text))
+	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == ',' || unicode.IsSpace(c) }) {
+		if at := strings.LastIndexByte(word, '@'); at >= 0 {
+			p.Add(New(word[:at]))
+		}
+		p.Add(New(word))
 	}
 }
 

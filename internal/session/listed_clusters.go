@@ -29,7 +29,7 @@ func (s *Session) addListedClusters(ctx context.Context, snap *snapshot.Snapshot
 	for _, c := range d.Clusters {
 		hasWorker := slices.ContainsFunc(d.Flows, func(f *conf.Flow) bool { return f.HasHerder && f.Target == c.Alias })
 		snap.ListedClusters = append(snap.ListedClusters, snapshot.ListedCluster{
-			Alias: c.Alias, Bootstrap: mm2.SplitList(c.Bootstrap.Value), HasWorker: hasWorker,
+			Alias: c.Alias, Bootstrap: c.PrintableServers(), HasWorker: hasWorker,
 		})
 	}
 	isUntried := func(c snapshot.ListedCluster) bool { return c.HasWorker && !s.HasCluster(c.Alias) }

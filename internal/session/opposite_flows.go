@@ -112,7 +112,7 @@ func (s *Session) BootstrapOf(alias string) (addresses []string, commandConfig s
 	if s.deployment != nil {
 		for _, c := range s.deployment.inputs.Deployment.Clusters {
 			if c.Alias == alias {
-				return mm2.SplitList(c.Bootstrap.Value), ""
+				return c.PrintableServers(), ""
 			}
 		}
 	}

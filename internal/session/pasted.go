@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
@@ -116,7 +117,9 @@ func (o *Config) addClusters(s *snapshot.Snapshot, inputs *input.LoadedFiles, se
 	if len(s.Flows) > 1 && len(o.Source)+len(o.Target) > 0 {
 		return problem.Usagef("--source and --target with %s require a single flow: add --flow", inputs.MainFileName)
 	}
-	listed := func(alias string) []string { return strings.Fields(strings.ReplaceAll(servers[alias], ",", " ")) }
+	listed := func(alias string) []string {
+		return strings.Fields(strings.ReplaceAll(secret.MaskLoginsOfServers(servers[alias]), ",", " "))
+	}
 	for i, flag := range []string{"--source", "--target"} {
 		alias, given, err := input.ParseAddresses(flag, [][]string{o.Source, o.Target}[i])
 		if err != nil {

@@ -23,6 +23,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
@@ -250,7 +251,7 @@ func (o *aclsOptions) clusterAccess(setup *conf.Deployment, alias string) acl.Cl
 	for _, e := range entries {
 		switch value := strings.TrimSpace(e.Value); {
 		case e.Key == "bootstrap.servers":
-			on.Bootstrap = finding.MaskURLPasswords(strings.Join(strings.Fields(value), ""))
+			on.Bootstrap = secret.MaskLoginsOfServers(strings.Join(strings.Fields(value), ""))
 		case e.Key == "security.protocol" && !strings.EqualFold(value, "PLAINTEXT"):
 			on.CommandConfig = cmp.Or(on.CommandConfig, shell.AdminFile(alias))
 		}

@@ -34,6 +34,11 @@ func ParseSettings(name string, b []byte) (*confdoc.Properties, []confdoc.Proper
 	return p, slices.DeleteFunc(diagnostics, quotesKey)
 }
 
+// PrintableServers returns the cluster's bootstrap servers without the login that someone may have written before a host.
+func (c Cluster) PrintableServers() []string {
+	return mm2.SplitList(secret.MaskLoginsOfServers(c.Bootstrap.Value))
+}
+
 // endsInKnownKey reports whether a key is a setting of the connectors, after any prefix. Hiding it would change the flow.
 func endsInKnownKey(key string) bool {
 	for hasMore := true; hasMore; _, key, hasMore = strings.Cut(key, ".") {

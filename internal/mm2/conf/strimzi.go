@@ -88,8 +88,8 @@ func MergeDeployments(all []*Deployment) (*Deployment, error) {
 			if o := out.Clusters[i]; o.Bootstrap.Value != c.Bootstrap.Value {
 				return nil, &Error{File: c.Bootstrap.File, Line: c.Bootstrap.Line,
 					Summary: "two clusters have the alias " + c.Alias,
-					Reason: fmt.Sprintf("%s has %s, and %s has %s", o.Bootstrap.Origin(), o.Bootstrap.Value,
-						c.Bootstrap.Origin(), c.Bootstrap.Value),
+					Reason: fmt.Sprintf("%s has %s, and %s has %s", o.Bootstrap.Origin(), strings.Join(o.PrintableServers(), ","),
+						c.Bootstrap.Origin(), strings.Join(c.PrintableServers(), ",")),
 					Fix: "choose one with --flow, or pass the resources one at a time"}
 			}
 		}

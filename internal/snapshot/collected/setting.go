@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -52,7 +53,7 @@ var listOfWords = lazy.MustCompile(`^\s*[\w-]*(\s*,\s*[\w-]+)*\s*$`)
 
 // Entry returns e as a snapshot may store it.
 func (s Setting) Entry(e snapshot.ConfigEntry) snapshot.ConfigEntry {
-	e.Key = s.Key
+	e.Key, e.Value = s.Key, secret.MaskLoginsOfSetting(s.Key, e.Value)
 	if s.OnlyWords && !listOfWords.MatchString(e.Value) {
 		e.Value, e.Hidden = "", true
 	}
