@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // draft is an incomplete finding: the parts that a problem supplies. report.findingOf adds the code, the stage and the
@@ -119,7 +120,7 @@ func (r *report) addDraft(d draft) {
 	}
 }
 
-func (r *report) findingOf(d draft) finding.Finding {
+func (r *report) findingOf(d draft, secrets *secret.Passwords) finding.Finding {
 	f := finding.Finding{
 		Slug:         d.slug,
 		Severity:     d.severity,
@@ -149,13 +150,15 @@ func (r *report) findingOf(d draft) finding.Finding {
 	}
 	r.nameAllFlows(d, &f)
 	restoreAliasPlaceholders(&f, r.files.templateOf(d.at.file).AliasPlaceholders)
-	f.Parts = r.partsOf(d, f.Fixes)
+	hideSecrets(&f, secrets)
+	f.Parts = r.partsOf(d, f.Fixes, secrets)
 	return f
 }
 
 func (r *report) sortedFindings() (found []finding.Finding) {
+	secrets := r.trial.excerpts.whole.innerSecrets()
 	for _, d := range r.drafts {
-		found = append(found, r.findingOf(d))
+		found = append(found, r.findingOf(d, secrets))
 	}
 	slices.SortStableFunc(found, func(a, b finding.Finding) int {
 		return cmp.Or(

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // mergeConsequences makes one finding of one mistake: an error that goes away when a wrong key is renamed becomes a part
@@ -85,7 +86,7 @@ func (r *report) mergeAsConsequence(cause *draft, effect draft) {
 
 // partsOf returns the findings that were merged into d. All get the fixes of the whole, since only those were tried. An effect
 // gets only their words, so that check --fix does not edit a key whose own finding is suppressed.
-func (r *report) partsOf(d draft, fixes []finding.Fix) (parts []finding.Finding) {
+func (r *report) partsOf(d draft, fixes []finding.Fix, secrets *secret.Passwords) (parts []finding.Finding) {
 	var inWords []finding.Fix
 	for _, fix := range fixes {
 		fix.AddCaution(fix.Trial.SideEffects)
@@ -93,7 +94,7 @@ func (r *report) partsOf(d draft, fixes []finding.Fix) (parts []finding.Finding)
 	}
 	for i, part := range d.parts {
 		part.fixes = nil
-		f := r.findingOf(part)
+		f := r.findingOf(part, secrets)
 		f.Fixes = inWords
 		if isCause := i == 0; isCause {
 			f.Fixes = fixes
