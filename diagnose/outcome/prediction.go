@@ -64,6 +64,10 @@ func computeFailover(row flow.GroupPartition) Prediction {
 	if unreplicated := activity.CountStoppedByFilter(row); unreplicated != nil {
 		return failoverAfterExclusion(row, sourceOffset, unreplicated)
 	}
+	if residence.IsHandedOverUnjudged(row) {
+		why := fmt.Sprintf("%s has left %s to %s", row.Flow.Name(), row.Topic, flow.RouteName(residence.HandoverOf(row).Route))
+		return Prediction{Outcome: finding.OutcomeUnknown, ResumePoint: finding.ResumePoint{Why: why}}
+	}
 	hasTestConsumers := row.Flow.Drills.On(row.Flow.Target, row.Group).IsUnderWay() // their progress is not the group's
 	if row.ActiveOnTarget() && !hasTestConsumers && !hasOnlyIdleMembers(row) {
 		return failoverOfActiveGroup(row) // the group has already failed over and commits its own offsets

@@ -8,13 +8,17 @@ import (
 
 // CountStoppedByFilter counts the records of a partition that the flow used to replicate, and now leaves on the source
 // because the source connector's topic filter excludes the topic. It returns nil if there are none. It also returns nil
-// if the exclusion is a step of a move: the group has left for the target, or the topic is replicated back.
+// if the exclusion is a step of a move: the group has left for the target, the topic is replicated back, or other
+// flows take it to the target. Those count what they have yet to replicate.
 func CountStoppedByFilter(row flow.GroupPartition) *finding.CountRange {
 	if row.Part < 0 || !row.Flow.SourceTopicFilterDecision(row.Topic).IsExcluded() {
 		return nil
 	}
 	wasReplicated := (row.SyncSummary().Known() || row.Checkpoint().Known()) && row.TargetPartition().Known()
 	if !wasReplicated || row.SourceOffset().ValueOr(-1) < 0 || MayBeReplicatedBack(row.Flow, row.Topic) {
+		return nil
+	}
+	if _, hasOtherRoute := row.Flow.OtherRouteOf(row.Topic); hasOtherRoute {
 		return nil
 	}
 	hasArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || row.Flow.IsRecordedOnTarget(row.Group)

@@ -90,7 +90,8 @@ func IsTopicExcludedOnPurpose(row flow.GroupPartition) bool {
 	if !row.TopicFilterDecision().IsExcluded() {
 		return false
 	}
-	return !row.IsExcludedUnintentionally() && activity.CountStoppedByFilter(row) == nil && !LacksOnlyCheckpoints(row)
+	return !row.IsExcludedUnintentionally() && activity.CountStoppedByFilter(row) == nil && !LacksOnlyCheckpoints(row) &&
+		!IsHandedOverUnjudged(row)
 }
 
 // LacksOnlyCheckpoints reports whether the source connector replicates the topic, the checkpoint connector excludes it, and the

@@ -9,13 +9,14 @@ import (
 )
 
 // DeselectGroupsOfThirdClusters keeps each flow from judging the groups that it does not protect, because they live elsewhere. The
-// partitions of a detour stay. Call it after Apply.
+// partitions of a detour stay. A partition that a flow has handed over to others is judged along those. Call it after Apply.
 func DeselectGroupsOfThirdClusters(model *flow.Model) {
-	detours := detoursIn(model)
+	needed := streamsNeededByOtherFlows(model)
+	deselectHandedOver(model)
 	for _, f := range model.Flows {
 		var ids []string
 		isElsewhere := func(row flow.GroupPartition) bool {
-			isLeftOut := !residence.IsJudgedAlong(f, row.Group) && !detours[stream{f, row.Group, row.Topic}]
+			isLeftOut := !residence.IsJudgedAlong(f, row.Group) && !needed[stream{f, row.Group, row.Topic}]
 			if isLeftOut {
 				ids = append(ids, row.Group)
 			}
@@ -44,14 +45,47 @@ type stream struct {
 	group, topic string
 }
 
-func detoursIn(model *flow.Model) map[stream]bool {
-	detours := map[stream]bool{}
+// streamsNeededByOtherFlows returns the detours, and the hops of each route that has taken over a topic.
+func streamsNeededByOtherFlows(model *flow.Model) map[stream]bool {
+	needed := map[stream]bool{}
 	for _, f := range model.Flows {
 		for _, row := range f.GroupPartitions {
 			if d, exists := residence.DetourOf(row); exists {
-				detours[stream{d.Row.Flow, row.Group, d.Row.Topic}] = true
+				needed[stream{d.Row.Flow, row.Group, d.Row.Topic}] = true
+			}
+			if isJudgedAlongOtherRoute(row) {
+				for _, hop := range residence.HandoverOf(row).Route.Hops {
+					needed[stream{hop.Flow, row.Group, hop.SourceTopic}] = true
+				}
 			}
 		}
 	}
-	return detours
+	return needed
+}
+
+func isJudgedAlongOtherRoute(row flow.GroupPartition) bool {
+	h := residence.HandoverOf(row)
+	return h != nil && h.State == residence.JudgedAlongRoute
+}
+
+func deselectHandedOver(model *flow.Model) {
+	for _, f := range model.Flows {
+		if !slices.ContainsFunc(f.GroupPartitions, isJudgedAlongOtherRoute) {
+			continue
+		}
+		var ids []string
+		kept := slices.DeleteFunc(slices.Clone(f.GroupPartitions), func(row flow.GroupPartition) bool {
+			isHandedOver := isJudgedAlongOtherRoute(row)
+			if isHandedOver {
+				ids = append(ids, row.Group)
+			}
+			return isHandedOver
+		})
+		f.GroupPartitions = kept
+		f.ForgetGroupPartitions()
+		f.SkippedGroups = AppendSkipped(f.SkippedGroups, f, ids, finding.SkippedGroups{
+			Reason:   "their offsets in topics that other flows take to " + f.Target + ", and that are checked there",
+			IsDetail: true,
+		})
+	}
 }

@@ -17,7 +17,7 @@ var Checks = []check.Check{
 	checkpointBehind, connector, topicMissing, topicEmpty, groupFilter, topicFilter, notDiscovered, beforeOldest,
 	skippedPartition, groupWithoutCheckpoint, neverCommitted, typeNotTranslated, topicUnknown, orphaned,
 	foreignRemoteTopic, noStandbyOffset, deletedTopic, noLongerReplicated, noLongerSynced, notAdvancing, rerouted,
-	listedButExcluded, lackedTopic, excludedSinks,
+	listedButExcluded, lackedTopic, excludedSinks, handedOver,
 }
 
 // WorkerOnWrongClusterChecks test whether the Connect worker writes to the target cluster.

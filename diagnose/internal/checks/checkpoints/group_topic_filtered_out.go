@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -28,8 +29,8 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	}
 	var excluded []flow.GroupPartition
 	for _, row := range f.PartitionsOfGroup(s.Group) {
-		if activity.CountStoppedByFilter(row) != nil {
-			return nil // findTopicStoppedByFilter reports it
+		if activity.CountStoppedByFilter(row) != nil || residence.IsHandedOverUnjudged(row) {
+			return nil // findTopicStoppedByFilter or findUnjudgedHandover reports it
 		}
 		if row.TopicFilterDecision().IsExcluded() && findLackedTopic(row) == nil {
 			excluded = append(excluded, row)
