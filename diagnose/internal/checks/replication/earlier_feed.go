@@ -101,6 +101,7 @@ func (p earlierFeedRecords) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
 		Slug:    slugs.EarlierFeed,
+		Title:   "A failover needs a state file for {topic}",
 		Subject: finding.Subject{Topic: p.topics[0]},
 		Cause: fmt.Sprintf("%s on %s begins with %s that %s has not replicated, probably earlier replicas from %s",
 			flow.JoinTruncated(p.topics, 3), f.Target, finding.CountWithNoun(int(p.records), "record"), f.Name(), p.earlierSource),
