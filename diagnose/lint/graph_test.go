@@ -186,6 +186,20 @@ func TestGraphAcrossFiles(t *testing.T) {
 	}
 }
 
+func TestTwoPathsAfterAChangeOfFeed(t *testing.T) {
+	paths := dedicated(kept("old", "dr", ".*"), kept("old", "new", ".*"), kept("new", "dr", ".*"))
+	for lines, want := range map[string]string{
+		"old->dr.topics.exclude = __.*, orders":                            "Keep those exclusions. Let the topic filter of old->dr pass only",
+		"old->dr.topics.exclude = orders\nnew->dr.topics.exclude = orders": "Replicate each topic through only one of old->dr and new->dr",
+	} {
+		found := Run([]loader.File{{Name: "mm2.properties", Bytes: []byte(paths + lines)}}, Options{})
+		at := slices.IndexFunc(found, func(f finding.Finding) bool { return f.Slug == "records-arrive-twice" })
+		if at < 0 || !strings.HasPrefix(found[at].Fixes[0].Text, want) {
+			t.Errorf("with %s, want the fix %q in %+v", lines, want, found)
+		}
+	}
+}
+
 func TestGlobalAddresses(t *testing.T) {
 	for want, servers := range map[bool][]string{
 		true: {"kafka.example.com:9092", "SSL://Kafka.Example.com:9093", "kafka.internal:9092", "10.1.2.3:9092", "[fd00::1]:9092"},

@@ -127,10 +127,25 @@ func (p twoPaths) lastFlows() flowPair {
 	return orderedPair(p.first[len(p.first)-1], p.second[len(p.second)-1])
 }
 
+// handedOverTopics returns the names that the last flow of the shorter path excludes, and that the longer path replicates.
+func (p twoPaths) handedOverTopics() (names []string) {
+	for _, pattern := range alternativesOf(p.first[len(p.first)-1].topicFilter(conf.SourceConnector).exclude.Value) {
+		name := strings.ReplaceAll(pattern, `\`, "")
+		rejects := func(f *flow) bool {
+			filter := f.topicFilter(conf.SourceConnector)
+			return filter.err != nil || filter.Filter != nil && isRejected(filter.Filter, name)
+		}
+		if literalName.MatchString(pattern) && !slices.ContainsFunc(p.second, rejects) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 func (p twoPaths) describe() draft {
 	last, labels := p.second[len(p.second)-1], labelsOf(p.flows()...) // of the longer path, whatever the order of the files
 	first, second := labels[:len(p.first)], labels[len(p.first):]
-	return draft{
+	d := draft{
 		slug:       slugs.RecordsArriveTwice,
 		severity:   finding.Warning,
 		at:         last.policyLocation(),
@@ -143,6 +158,16 @@ func (p twoPaths) describe() draft {
 			"cluster on which its producers run. A flow that starts later begins at the start of each topic, unless it is given "+
 			"source offsets (MM2D-407).", first[len(first)-1], second[len(second)-1]),
 	}
+	// Going back to the shorter path would repeat all that the longer one has replicated.
+	if names := p.handedOverTopics(); len(names) > 0 {
+		earlier := first[len(first)-1]
+		d.cause = fmt.Sprintf("%s leaves %s to %s, but both paths still pass other topics of %s, such as a new one. All of these "+
+			"flows keep topic names.", earlier, finding.CountWithNoun(len(names), "topic"), joinWithAnd(second), p.first[0].Source)
+		d.consequence = "Each record of such a topic is stored twice, and both flows commit their own offsets for a group."
+		d.fixes = last.setup.textOnlyFix("Keep those exclusions. Let the topic filter of %s pass only the topics that the other path "+
+			"does not replicate, or none.", earlier)
+	}
+	return d
 }
 
 // findPrefixedDetours finds topics that reach a cluster directly and through a third one, under two names.
