@@ -59,9 +59,22 @@ func TestReturnFlowWithAClusterDown(t *testing.T) {
 	}
 }
 
+func TestMistypedPortGetsNoFailover(t *testing.T) {
+	for isOtherService, wantFixes := range map[bool]int{false: 2, true: 1} {
+		s := workingFlow(t)
+		neverRanOnB(s)
+		isUnreachable(clusterA)(s)
+		s.Clusters[clusterA].ConnectionFailure.IsOtherService = isOtherService
+		r, _ := Run(s, Options{})
+		if fixes := flows.FindingOf(r, "MM2D-001").Fixes; len(fixes) != wantFixes {
+			t.Errorf("another service answers: %t; got %+v, want %d fixes", isOtherService, fixes, wantFixes)
+		}
+	}
+}
+
 func TestFailoverIsNotOfferedTwice(t *testing.T) {
 	const status = "mm2doctor cutover status mm2.properties"
-	const failover = "mm2doctor cutover run failover mm2.properties --flow a:b --source-lost"
+	const failover = "mm2doctor cutover run failover mm2.properties --flow a:b --source-lost --accept missing-topics" // b has only a.orders
 	billing := []string{"billing"}
 	for _, tc := range []struct {
 		name string
