@@ -48,7 +48,7 @@ func TestMeasureFailovers(t *testing.T) {
 
 // bestMoves are the best that the product has reached, by the number of estates from seed 1 on. Raise them when it does better.
 var bestMoves = map[uint64]moveCounts{
-	40:  {},
+	40:  {promised: 24, done: 34, byCommands: [4]int{1: 30}},
 	300: {},
 }
 
@@ -63,8 +63,38 @@ func TestEstatesFailOver(t *testing.T) {
 			t.Error(m)
 		}
 	}
+	t.Logf("%d promised, %d done, %d with one command", got.promised, got.done, got.byCommands[1])
 	if best := bestMoves[n]; got.promised < best.promised || got.done < best.done || got.byCommands[1] < best.byCommands[1] {
 		t.Errorf("the moves have fallen from\n%+v to\n%+v", best, got)
+	}
+}
+
+// TestRareEndings has the seeds beyond those of TestEstatesFailOver that show a rule of the failover.
+func TestRareEndings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it takes minutes under the race detector")
+	}
+	t.Parallel()
+	cases := []struct {
+		name               string
+		seed               uint64
+		commands, exitCode int
+		says               string
+	}{
+		{"a lower checkpoint outdates MirrorMaker 2's commit", 468, 1, 0, "DONE"},
+		{"the checkpoints of an old release are given up", 333, 1, 0, "--fallback earliest"},
+		{"a group is above its checkpoint in a topic that is no longer replicated", 408, 2, 0, "warehouse refused (MM2D-704)"},
+		{"MirrorMaker 2 commits a checkpoint during a planned apply", 224, 1, 0, "DONE"},
+	}
+	var endings []ending
+	for _, c := range cases {
+		endings = append(endings, drawEnding(c.seed))
+	}
+	for i, m := range endAll(t, endings) {
+		c := cases[i]
+		if len(m.flaws()) > 0 || len(m.commands) != c.commands || m.exitCode != c.exitCode || !strings.Contains(m.transcript, c.says) {
+			t.Errorf("%s: want exit code %d after %d commands, and %q; got %s", c.name, c.exitCode, c.commands, c.says, m)
+		}
 	}
 }
 
