@@ -19,8 +19,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -60,7 +60,7 @@ func Main(args []string, s *term.Streams) (code int) {
 			return exit.Interrupted
 		}
 	}
-	message = finding.MaskURLPasswords(err.Error())
+	message = secret.MaskLogins(err.Error())
 	isOnlyInterrupt := ctx.Err() != nil && message == context.Cause(ctx).Error()
 	if message != "" && !isOnlyInterrupt {
 		s.Messagef("mm2doctor: %s", message)

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // Event is one line of the log that is written while flows are watched, such as a changed verdict or a new finding.
@@ -53,7 +54,7 @@ func (l *Log) Write(e Event) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	e.Time, e.Message = e.Time.UTC().Truncate(time.Second), finding.MaskURLPasswords(e.Message)
+	e.Time, e.Message = e.Time.UTC().Truncate(time.Second), secret.MaskLogins(e.Message)
 	if l.JSON {
 		_ = json.NewEncoder(l.Writer).Encode(e) // a failure to log must not stop the metrics
 		return

@@ -36,13 +36,10 @@ func MaskSecrets(line string) string {
 	if at := secretSetting.FindStringIndex(line); at != nil && isLiteral(line[at[1]:]) {
 		return line[:at[1]] + secret.Mask
 	}
-	return MaskURLPasswords(keyMaterial.ReplaceAllString(line, secret.Mask))
+	return secret.MaskLogins(keyMaterial.ReplaceAllString(line, secret.Mask))
 }
 
 // isLiteral is false for an empty value and for a placeholder.
 func isLiteral(value string) bool {
 	return strings.TrimSpace(strings.Trim(value, `"',;`)) != "" && !placeholders.MatchString(value)
 }
-
-// MaskURLPasswords redacts the credentials in the addresses of a text.
-func MaskURLPasswords(text string) string { return secret.MaskLogins(text) }

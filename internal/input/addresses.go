@@ -7,9 +7,9 @@ import (
 	"os"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // listenerName matches an address prefix such as SASL_SSL://, which Kafka's clients ignore (Utils.getHost).
@@ -44,7 +44,7 @@ func ParseBootstrapServers(list string) (addrs []string, err error) {
 // isAddressWithPassword reports whether a file argument is really an address with a password, which must never be printed.
 func isAddressWithPassword(word string) bool {
 	_, err := os.Stat(word)
-	return err != nil && finding.MaskURLPasswords(word) != word
+	return err != nil && secret.MaskLogins(word) != word
 }
 
 func checkHostPort(s string) error {

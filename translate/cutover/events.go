@@ -3,7 +3,7 @@ package cutover
 import (
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -90,7 +90,7 @@ type Wait struct {
 
 // unreadableClusterWait returns the Wait for a failed read, with any passwords in the error's URLs masked.
 func unreadableClusterWait(err error) Wait {
-	w := Wait{Kind: WaitCluster, Detail: finding.MaskURLPasswords(err.Error())}
+	w := Wait{Kind: WaitCluster, Detail: secret.MaskLogins(err.Error())}
 	if alias := unreadableCluster(err); alias != "" {
 		w.Names = []string{alias}
 	}

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -47,7 +47,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	s.dropEarlierHops(r.history.Home)
 
 	for _, alias := range slices.Sorted(maps.Keys(errs)) {
-		s.ReadErrors = append(s.ReadErrors, finding.MaskURLPasswords(errs[alias].Error()))
+		s.ReadErrors = append(s.ReadErrors, secret.MaskLogins(errs[alias].Error()))
 	}
 	for _, err := range r.history.PlanErrors() {
 		s.ReadErrors = append(s.ReadErrors, err.Error())

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -227,7 +228,7 @@ func (l *EventLog) WarnOfSkippedRecords(r *Report) {
 func (l *EventLog) logSummary(r *Report) {
 	l.lastSummary = r.StartedAt
 	if r.Err != nil {
-		because := finding.MaskURLPasswords(strings.ReplaceAll(r.Err.Error(), "\n", "; "))
+		because := secret.MaskLogins(strings.ReplaceAll(r.Err.Error(), "\n", "; "))
 		text := "BROKEN: " + because
 		if !r.isEvaluated {
 			text = "BROKEN: not following, so the target keeps its last offsets: " + because + "; retrying"

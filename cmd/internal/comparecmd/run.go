@@ -11,12 +11,12 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
@@ -38,7 +38,7 @@ func (o *compareOptions) compare(ctx context.Context, options compare.Options) (
 	if problem.KindOf(err) == problem.Usage {
 		return nil, err
 	} else if err != nil {
-		report = compare.FailedReport(finding.MaskURLPasswords(err.Error()))
+		report = compare.FailedReport(secret.MaskLogins(err.Error()))
 	}
 	report.Tool, report.Source, report.Target = cli.Tool(), sides.source.Alias, sides.target.Alias
 	if options.Shard.Count > 0 {

@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/task"
@@ -178,7 +179,7 @@ func (k *stateKeeper) withFailures(opts diagnose.Options) diagnose.Options {
 				continue
 			}
 			if err := k.failureOf(ctx, f.Name()); err != nil {
-				why := fmt.Sprintf("the offsets of %s are not saved in %s: %s", f.Name(), k.watch.State, finding.MaskURLPasswords(err.Error()))
+				why := fmt.Sprintf("the offsets of %s are not saved in %s: %s", f.Name(), k.watch.State, secret.MaskLogins(err.Error()))
 				snap.SetUnreadState(&snapshot.UnreadState{Why: why, Exists: true, IsUnsaved: true})
 				break
 			}
