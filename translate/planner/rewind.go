@@ -3,6 +3,8 @@ package planner
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -111,18 +113,24 @@ func (d *Draft) isCheckpointDoubtful(x *rowDraft) bool {
 func (d *Draft) rewindsOnlyMM2Commit(x *rowDraft) bool {
 	c, hasCheckpoint := x.checkpoint.Value()
 	isAtMostCheckpoint := hasCheckpoint && x.row.CurrentCommit.Offset <= c.Downstream
-	// Without the source, whoever accepts the log start offset accepts a higher offset that replaces the checkpoint too.
-	isToEarliest := d.sel.Options.Fallback == plan.FallbackEarliest && (x.row.Basis == plan.ByFallback || x.row.RewindsOnlyStandby)
+	// diagnose prints that flag for a failover, where it must not lower a group that has run on the target.
+	isCoveredByFallback := x.row.RewindsOnlyStandby || !d.sel.SourceLost && x.row.Basis == plan.ByFallback
+	isToEarliest := d.sel.Options.Fallback == plan.FallbackEarliest && isCoveredByFallback
 	return x.isRaisedSinceStay || isToEarliest && isAtMostCheckpoint || d.isOutdatedByCheckpoint(x)
 }
 
-// isOutdatedByCheckpoint reports whether a failover finds a commit of no consumer, and a lower checkpoint that is newer. Group offset
-// sync leaves such a commit behind when the group is rewound on the source, since it never lowers an offset.
+// isOutdatedByCheckpoint reports whether a failover finds a commit that fits group offset sync, and a lower checkpoint that is
+// newer. Sync leaves such a commit behind when the group is rewound on the source, since it never lowers an offset.
 func (d *Draft) isOutdatedByCheckpoint(x *rowDraft) bool {
 	c, hasCheckpoint := x.checkpoint.Value()
 	commit := d.to.CommittedOffset(x.owner.group.TargetGroup, x.row.TargetTopic, x.row.Partition).OrZero()
 	isNewerAndLower := hasCheckpoint && commit.Time > 0 && c.Time > commit.Time && c.Downstream < commit.Offset
-	return x.row.RewindsOnlyStandby && commit.LeaderEpoch < 0 && isNewerAndLower
+	if !x.row.RewindsOnlyStandby || !isNewerAndLower {
+		return false
+	}
+	evidence := flow.CommitEvidence(x.owner.target, commit, d.flow)
+	evidence.Sync.IsRead = false // the checkpoints from before the commit are not known, and may have been higher
+	return committer.AuthorOf(evidence).MayBe(committer.MirrorMaker)
 }
 
 // noteStandbyRewind sets Row.RewindsOnlyStandby if the source is lost, and the plan would lower an offset that no

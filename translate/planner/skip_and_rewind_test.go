@@ -95,6 +95,38 @@ func TestSkipRefusals(t *testing.T) {
 	})
 }
 
+func TestFailoverLowersOnlyCommitsOfGroupOffsetSync(t *testing.T) {
+	syncIs := func(value string) change { return setting("sync.group.offsets.enabled", value) }
+	olderCommit := commits(onB, snapshot.CommittedOffset{Topic: "a.orders", Partition: 1, Offset: 450, LeaderEpoch: -1, Time: snapshotTime - 5*minute})
+	newerCheckpoint := checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest[0].Time = snapshotTime - minute })
+	current, old := mm2Version("3.9.1"), mm2Version("3.3.2")
+	formerTopic := setting("topics", "other")
+	earliest := withOptions(withoutSource, fromEarliest)
+
+	checkScenarios(t, []scenario{
+		{name: "outdated by a checkpoint", changes: changes{current, syncIs("true"), olderCommit, newerCheckpoint}, sel: withoutSource, lookup: notFound, says: "set at 301"},
+		{
+			name:    "not outdated if sync is off",
+			changes: changes{current, syncIs("false"), olderCommit, newerCheckpoint},
+			sel:     withoutSource, lookup: notFound,
+			says: "would rewind",
+		},
+		{name: "earliest replaces a checkpoint", changes: changes{old, syncIs("false"), targetOffset(301)}, sel: earliest, lookup: notFound, says: "set at 0"},
+		{
+			name:    "earliest keeps a consumer's commit",
+			changes: changes{old, syncIs("false"), consumedUpTo(200)},
+			sel:     earliest, lookup: notFound,
+			says: "would rewind",
+		},
+		{
+			name:    "an idle group is ahead in a former topic",
+			changes: changes{current, formerTopic, consumedUpTo(450)},
+			sel:     withoutSource, lookup: notFound,
+			says: "would rewind",
+		},
+	})
+}
+
 func TestRewindRefusals(t *testing.T) {
 	streamTime := commits(onA, snapshot.CommittedOffset{Topic: "orders", Partition: 1, Offset: 400, Metadata: "AgAAAYvP"})
 
