@@ -77,6 +77,11 @@ func (c *collector) topicsUsedOn(cl *cluster, flows []snapshot.Flow) []string {
 		if f.Target == cl.Alias {
 			names[f.CheckpointsTopic], names[f.HeartbeatsTopic] = true, true
 		}
+		if f.Target == cl.Alias && c.byAlias[f.Source].IsAssumedLost() { // only the checkpoints may show what was replicated
+			for _, checkpoint := range f.CheckpointSummary.OrZero().Newest {
+				names[checkpoint.Topic] = true
+			}
+		}
 		if c.workerCluster(f) == cl {
 			for _, n := range f.StorageTopics() {
 				names[n] = true

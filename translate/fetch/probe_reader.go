@@ -46,7 +46,14 @@ func (r *probeReader) Page(from int64, maxBytes int) (_ proof.RecordRange, bytes
 }
 
 func (r *probeReader) OffsetAt(ms int64) (offset int64, isFound bool) {
-	if ms < 0 || r.pair.syncs.Topics.IsTargetTiered { // a lookup by time may queue for remote storage (KIP-1075)
+	if r.pair.syncs.Topics.IsTargetTiered { // a lookup by time may queue for remote storage (KIP-1075)
+		return 0, false
+	}
+	return r.lookUpOffsetAt(ms)
+}
+
+func (r *probeReader) lookUpOffsetAt(ms int64) (offset int64, isFound bool) {
+	if ms < 0 {
 		return 0, false
 	}
 	if r.fetcher != nil {

@@ -111,4 +111,7 @@ func (r surplusReader) Reserve(bytes int64) bool {
 	return false
 }
 
+// OffsetAt also asks in a topic with remote storage. Few partitions have a rise, and without the answer it cannot be counted.
+func (r surplusReader) OffsetAt(ms int64) (offset int64, isFound bool) { return r.lookUpOffsetAt(ms) }
+
 func (r surplusReader) HasAppendTimes() bool { return r.hasAppendTimes }

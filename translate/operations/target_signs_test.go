@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -107,6 +108,13 @@ func (s *survivor) write(by *kgo.Client, n int, after time.Duration) {
 		s.listed = append(s.listed, kmsg.DescribeProducersResponseTopicPartitionActiveProducer{ProducerID: records[0].ProducerID,
 			LastSequence: int32(n - 1), LastTimestamp: s.lostAt.Add(after).UnixMilli(), CoordinatorEpoch: -1, CurrentTxnStartOffset: -1})
 	}
+}
+
+// enableRemoteStorage creates the topic anew, since the fake does not let that setting be altered.
+func (s *survivor) enableRemoteStorage() {
+	admin := kadm.NewClient(s.mover)
+	must(admin.DeleteTopic(s.t.Context(), "orders"))
+	must(admin.CreateTopic(s.t.Context(), s.partitions, 1, map[string]*string{"remote.storage.enable": new("true")}, "orders"))
 }
 
 func (s *survivor) checkpoint(upstream, downstream int64) { s.checkpointAt(0, upstream, downstream) }
@@ -309,6 +317,7 @@ func TestUnsettledSurplusIsCountedInPlaceOfTheGeneralCondition(t *testing.T) {
 		"healthy":                            {history: intact},
 		"an earlier life":                    {history: earlierLife, want: 600},
 		"--no-records":                       {history: movedEarlyWithoutID, noRecords: true, want: 100},
+		"remote storage":                     {history: func(s *survivor) { s.enableRemoteStorage(); movedEarlyAfterEarlierLife(s) }, want: 900},
 		"between offset syncs, --no-records": {history: movedEarlyBetweenSyncs, noRecords: true, want: 250},
 	} {
 		t.Run(name, func(t *testing.T) {
