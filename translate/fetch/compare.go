@@ -194,8 +194,8 @@ func (l *locator) runSearches(activity, unit string, n int, do func(i int, memor
 		roundTrip = max(roundTrip, f.client.RoundTrip())
 	}
 	l.pool.run(n, cmp.Or(l.opts.Parallelism, searchesAt(roundTrip)), l.budget.searches.begin, func(i int, memory *lease) {
+		defer l.budget.searches.end()
 		do(i, memory)
-		l.budget.searches.end()
 		mu.Lock()
 		defer mu.Unlock()
 		if done++; done == n || time.Since(shown) >= progressEvery {

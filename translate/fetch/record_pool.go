@@ -61,27 +61,19 @@ type reservation struct {
 
 // run calls search for 0 to n-1, starting them in that order, at most limit at once. It calls awaitTurn before each.
 func (p *recordPool) run(n, limit int, awaitTurn func(), search func(i int, memory *lease)) {
-	type job struct {
-		i      int
-		memory *lease
-	}
-	jobs := make(chan job)
-	var workers task.Group
-	for range min(n, limit) {
-		workers.Go(func() {
-			for j := range jobs {
-				search(j.i, j.memory)
-				j.memory.release()
-			}
-		})
-	}
+	var searches task.ErrGroup
+	searches.SetLimit(limit)
 	for i := range n {
 		awaitTurn()
 		p.started++
-		jobs <- job{i, &lease{pool: p, age: p.started}}
+		memory := &lease{pool: p, age: p.started}
+		searches.Go(func() error {
+			defer memory.release() // also after a panic, since other searches may wait for it
+			search(i, memory)
+			return nil
+		})
 	}
-	close(jobs)
-	workers.Wait()
+	_ = searches.Wait()
 }
 
 // reserve waits until there is room for the records of a fetch of this many bytes. A fetch returns a whole batch however large, so

@@ -9,8 +9,26 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
+
+func TestPanicsOfAllSearchesEndTheRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var pool recordPool
+		var begun atomic.Int64
+		bug := task.Catch(func() {
+			pool.run(10, 2, func() {}, func(_ int, memory *lease) {
+				begun.Add(1)
+				memory.reserve(maxSharedRecords * denseRecordBytes)
+				panic(task.PlantedPanic("in a search"))
+			})
+		})
+		if bug == nil || begun.Load() != 10 {
+			t.Errorf("%d searches began, and the run ended with %v", begun.Load(), bug)
+		}
+	})
+}
 
 // Each search would hold a tenth of the shared limit. All must finish, and only the deep ones may exceed it.
 func TestSearchesStayWithinTheirMemory(t *testing.T) {
