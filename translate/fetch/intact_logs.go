@@ -11,7 +11,7 @@ import (
 
 // CheckLogs finds out how much is left of logs that were seen earlier, given the present version of each. Everything
 // that is stored about a log is valid by this rule. Only a new leader truncates a log (KIP-101), so it sends a request
-// only after an election. c is nil if the cluster cannot be asked.
+// only after an election.
 func CheckLogs(ctx context.Context, c *wire.Client, logs map[planner.SeenLog]statefile.LogVersion) planner.IntactLogs {
 	return checkLogs(ctx, c, logs, func(kafka.TopicPartition, error) {})
 }

@@ -54,7 +54,7 @@ func (l *locator) validateEpochs(ctx context.Context) {
 const noLimit = math.MaxInt64
 
 // epochLimits returns, for each leader epoch, the highest offset at which a consumer can resume. Epochs that could not be queried are
-// omitted. c is nil for a cluster that is assumed lost.
+// omitted.
 func epochLimits(ctx context.Context, c *wire.Client, queries []wire.EpochQuery) map[wire.EpochQuery]int64 {
 	topics := lists.Map(queries, func(q wire.EpochQuery) string { return q.Topic })
 	leaders := leaderEpochs(ctx, c, topics)
