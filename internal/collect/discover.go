@@ -144,9 +144,11 @@ func DiscoverFlowOnTarget(ctx context.Context, p ClusterPair) (_ snapshot.Flow, 
 		return snapshot.Flow{}, false
 	}
 
-	a, props := sources[0], readTopicNamingProperties(ctx, p, dst, sources[0])
+	a, b, props := sources[0], p.TargetAlias, readTopicNamingProperties(ctx, p, dst, sources[0])
 	src := topicIndex{topics: dst.topics} // if no topic has the source's prefix, any of them may be a replica
-	b := cmp.Or(p.TargetAlias, targetAlias(src, dst, a, props, heartbeatAliases(ctx, p, dst)), "target")
+	if b == "" {
+		b = cmp.Or(targetAlias(src, dst, a, props, heartbeatAliases(ctx, p, dst)), "target")
+	}
 	p.Source = wire.NewLostClient(a)
 	f := discoveredFlow(src, dst, a, b, props)
 	if bug := task.Catch(func() { f = newWorkerSearch(ctx, p, src, dst).complete(ctx, f) }); bug != nil {
