@@ -63,10 +63,14 @@ func (e *engine) markLowered(ctx context.Context, js []*groupJob) (count int) {
 		for _, p := range j.rows {
 			now, hasOffset := g.Offsets[p.tp]
 			isWatched := p.state == StateWritten || p.state == StateAlreadyCorrect || p.isLoweredByMM2()
-			if !isWatched || p.want == nil || !hasOffset || j.sameCommit(&now.CommittedOffset, p.found) {
+			isUnchanged := !hasOffset && p.found == nil || hasOffset && j.sameCommit(&now.CommittedOffset, p.found)
+			if !isWatched || p.want == nil || isUnchanged {
 				continue
 			}
 			switch {
+			case !hasOffset:
+				p.found = nil
+				e.markDifferent(j, p)
 			case p.isLoweredByMM2() && j.sameCommit(&now.CommittedOffset, p.want): // MirrorMaker 2's next checkpoint is exact
 				p.found, p.state, p.code, p.why = &now.CommittedOffset, StateWritten, 0, ""
 			case now.Offset < p.want.Offset:

@@ -149,6 +149,7 @@ func TestOnlyOffsetsThatMirrorMakerLoweredAreWrittenAgain(t *testing.T) {
 		"a consumer commits": {func(f *syncRoundFixture) {
 			f.target.groups["full"].offsets[tp("a.t", 0)] = *at(31, 3, "")
 		}, 31, ResultPartial},
+		"the offset is deleted": {func(f *syncRoundFixture) { delete(f.target.groups["full"].offsets, tp("a.t", 0)) }, 0, ResultPartial},
 		"the group has members": {func(f *syncRoundFixture) {
 			f.lower("full")
 			f.target.groups["full"].members = []string{"app"}
