@@ -12,8 +12,8 @@ import (
 // 3, it may take only consumers, or only producers. Format 4 tells a group that has joined from one that has resumed,
 // and lists the Kafka Streams applications. Format 5 adds unavoidable obstacles, and counts missing records.
 // Format 6 adds drills, which an older release would take for failovers. Format 7 adds what was exported after a failover,
-// and whether that was replayed.
-const WaveFormat = 7
+// and whether that was replayed. In format 8, a shortfall may be a group that got no offsets.
+const WaveFormat = 8
 
 // Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
 type Wave struct {
