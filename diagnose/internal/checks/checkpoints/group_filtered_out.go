@@ -228,6 +228,14 @@ func (p groupsExcludedByDefault) Finding() *finding.Finding {
 func (p groupsExcludedByDefault) Fixes(check.MergedFinding) []repair.Fix {
 	text := "If any of these groups must fail over, set groups.exclude to only the groups that should be excluded. " +
 		"Your value replaces the default."
-	step := repair.SetConfigStep(p.flow, mm2.KeyGroupsExclude, "console-consumer-.*, __.*")
+	step := repair.SetConfigStep(p.flow, mm2.KeyGroupsExclude, p.narrowerExclusion())
 	return repair.MM2Fix(text, p.flow.GroupDiscoveryDeadlineMs(), step)
+}
+
+// narrowerExclusion lets console consumers pass only if no other group is concerned.
+func (p groupsExcludedByDefault) narrowerExclusion() string {
+	if lists.Count(p.ids, kafka.IsConsoleConsumer) == len(p.ids) {
+		return "connect-.*, __.*"
+	}
+	return "console-consumer-.*, __.*"
 }
