@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -64,7 +65,7 @@ func startSteps(p *plan.Plan, unready []string) []step {
 		steps = append(steps, step{text: "make sure that MirrorMaker 2 is stopped: it can overwrite these offsets"})
 	}
 	if topics := missingTopics(p); len(topics) > 0 {
-		steps = append(steps, step{text: "create on " + p.To.Alias + ", with their partition counts: " + formatIDs(topics)})
+		steps = append(steps, step{text: "create on " + p.To.Alias + ", with their partition counts: " + strings.Join(topics, ", ")})
 	}
 	return append(steps, step{text: consumers}, step{text: "then start the producers"})
 }

@@ -44,6 +44,19 @@ func TestOnlyExactOffsetsAreCalledCorrect(t *testing.T) {
 	}
 }
 
+func TestStartStepsNameEveryTopicToCreate(t *testing.T) {
+	missing := plan.Caveat{Kind: plan.CaveatMissingProducerTopics}
+	for _, topic := range strings.Fields("a b c d e f") {
+		missing.Subjects = append(missing.Subjects, plan.CaveatSubject{Topic: topic, Partitions: []int32{0, 1}})
+	}
+	p := &plan.Plan{To: plan.Cluster{Alias: "dr"}, Summary: plan.Summary{ToCommit: 1}, Caveats: []plan.Caveat{missing},
+		Groups: []plan.Group{{TargetGroup: "billing"}}}
+	const want = "create on dr, with their partition counts: a (2), b (2), c (2), d (2), e (2), f (2)"
+	if got := startSteps(p, nil)[0].text; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestStartStepsNameWhatMustWait(t *testing.T) {
 	accepted := []plan.Row{{Topic: "orders", TargetTopic: "orders", Action: plan.ActionCommit, TargetOffset: new(int64(5))}}
 	p := &plan.Plan{To: plan.Cluster{Alias: "b"}, Summary: plan.Summary{ToCommit: 1}, Groups: []plan.Group{
