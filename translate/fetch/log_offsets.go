@@ -48,7 +48,9 @@ func (l *locator) logOffsetsByPartition(ctx context.Context, by map[string][]pla
 	for alias, places := range by {
 		slices.SortFunc(places, comparePartitions)
 		places = slices.Compact(places)
-		l.opts.Progress(fmt.Sprintf("log offsets of %d partitions on %s", len(places), alias))
+		if !l.clusters[alias].Client.IsLost() {
+			l.opts.Progress(fmt.Sprintf("log offsets of %d partitions on %s", len(places), alias))
+		}
 		wg.Go(func() {
 			es := l.logOffsetsOn(ctx, alias, places)
 			mu.Lock()
