@@ -32,3 +32,13 @@ func (e *engine) refuseOvertaken(j *groupJob, p *partitionJob, now *plan.Committ
 	j.isOvertaken = true
 	j.refuse(code, reason, fix)
 }
+
+// isForetoldOverwrite reports whether the offset is now the wrong checkpoint that the plan expected MirrorMaker 2 to commit.
+func isForetoldOverwrite(j *groupJob, p *partitionJob, now *plan.CommittedOffset) bool {
+	foretold := j.plan.Persistence.Skips
+	if foretold == nil || now == nil {
+		return false
+	}
+	isThatOffset := foretold.Topic == p.tp.Topic && foretold.Partition == p.tp.Partition && foretold.Offset == now.Offset
+	return isThatOffset && p.authorOf(*now, LiveGroup{}).MayBe(committer.MirrorMaker)
+}

@@ -361,6 +361,12 @@ func (e *engine) handleUnexpectedOffset(j *groupJob, p *partitionJob, now *plan.
 		e.refuseOvertaken(j, p, now, wasCheckedBefore)
 		return
 	}
+	if isForetoldOverwrite(j, p, now) {
+		reason := fmt.Sprintf("%s moved from %s to %s, which fits the commit of MirrorMaker 2 that the plan has warned of",
+			p.tp, formatCommit(p.before), formatCommit(now))
+		j.refuse(codes.WillBeOverwritten, reason, "follow the steps that translate prints without --apply")
+		return
+	}
 	if isPlanFresh := !e.opts.PlanReadAt.IsZero(); wasCheckedBefore || isPlanFresh {
 		reason := fmt.Sprintf("%s moved from %s to %s while the group had no members: "+
 			"a consumer that uses assign(), or a tool, is committing offsets",
