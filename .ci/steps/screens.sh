@@ -3,5 +3,5 @@
 # would show.
 . .ci/common.sh
 
-MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^Test(ScoreHasNotFallen|KnownFalseExitCodes0|EstatesFailOver)$'
+MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^Test(ScoreHasNotFallen|KnownFalseExitCodes0|EstatesFailOver|KnownSecondCommandAfterATestConsumer)$'
 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^TestDeliberateFaults$' -faults

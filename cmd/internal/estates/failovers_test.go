@@ -85,6 +85,7 @@ func TestRareEndings(t *testing.T) {
 		{"the checkpoints of an old release are given up", 333, 1, 0, "--fallback earliest"},
 		{"a group is above its checkpoint in a topic that is no longer replicated", 408, 2, 0, "warehouse refused (MM2D-704)"},
 		{"MirrorMaker 2 commits a checkpoint during a planned apply", 224, 1, 0, "DONE"},
+		{"it commits a wrong checkpoint of which the plan has warned", 100264, 3, 5, "booking refused (MM2D-710)"},
 	}
 	var endings []ending
 	for _, c := range cases {
@@ -95,6 +96,16 @@ func TestRareEndings(t *testing.T) {
 		if len(m.flaws()) > 0 || len(m.commands) != c.commands || m.exitCode != c.exitCode || !strings.Contains(m.transcript, c.says) {
 			t.Errorf("%s: want exit code %d after %d commands, and %q; got %s", c.name, c.exitCode, c.commands, c.says, m)
 		}
+	}
+}
+
+// With the source, diagnose sees that the offset of an earlier test is safe again. Without it, the checkpoint is lower, and nothing
+// tells that test from a real move. The failover neither keeps nor lowers that offset unasked.
+func TestKnownSecondCommandAfterATestConsumer(t *testing.T) {
+	pace.SkipUnlessLongRun(t)
+	m := endAll(t, []ending{drawEnding(100739)})[0]
+	if !slices.Equal(m.flaws(), []flaw{notDelivered}) || len(m.commands) != 2 || m.exitCode != 0 {
+		t.Error(m)
 	}
 }
 
