@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -81,17 +82,20 @@ func (r *Reader) MayMissGroups(ctx context.Context, hasAuthorizer bool) bool {
 }
 
 func addGroup(v *saved.Inventory, id string, g apply.LiveGroup) {
+	if g.Type != "" && g.Type != kafka.TypeClassic {
+		v.Types[id] = g.Type
+	}
 	committed := g.CommittedTopics()
-	if committed == nil {
+	if g.Type == kafka.TypeShare { // a partition has no start offset until the group has fetched from it
+		committed = sorted.Set(lists.Map(slices.Collect(maps.Keys(g.Offsets)), func(tp kafka.TopicPartition) string { return tp.Topic }))
+	}
+	if len(committed) == 0 {
 		if g.IsRunning() {
 			v.Uncommitted = append(v.Uncommitted, id)
 		}
 		return
 	}
 	v.Consumed[id] = sorted.Set(append(committed, existing(v, g.SubscribedTopics)...))
-	if g.Type != "" && g.Type != kafka.TypeClassic {
-		v.Types[id] = g.Type
-	}
 }
 
 // AddPipelines completes an inventory. A broker forgets an idle producer (producer.id.expiration.ms), so the certain
