@@ -14,7 +14,7 @@ import (
 // mayLiveOnTarget reports whether that may be so for a group. saved has the partitions in which it has saved offsets.
 func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
 	id := g.group.Group
-	stay, _ := p.sel.Move.stayOf(id) // zero without a move
+	stay, hasStay := p.sel.Move.stayOf(id) // zero without a move
 	hasLeftTarget := stay.hasEnded()
 	isRenamed := g.group.TargetGroup != id
 	if p.sel.Reverse || hasLeftTarget || isRenamed {
@@ -23,6 +23,10 @@ func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
 
 	topics := lists.Map(saved, func(key rowKey) string { return key.topic })
 	isTwoWay := p.sel.Move != nil && p.sel.Move.IsTwoWay
+	// An earlier move has brought the group there, and its offsets are set again before it has started.
+	if hasStay && !stay.HasRun && !isTwoWay && !p.to.GroupHasConsumed(id) {
+		return false
+	}
 	return residence.MayHaveLostOnlyStandby(p.flow, id, topics, isTwoWay)
 }
 
