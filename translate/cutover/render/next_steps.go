@@ -38,6 +38,9 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 			"all:", Command: again}}
 	case !m.IsWritten():
 		next.Text, next.Command = "Continue the move, with the same flags as before:", again
+		if m.IsFailover() { // the applications have no cluster to go back to
+			return []layout.Field{next}
+		}
 		wayBack.Text = fmt.Sprintf("Abandon the move, and restart the applications on %q:", m.From.Alias)
 	case !m.IsFinished() && (m.HasTrouble() || m.HasOpenShortfalls()):
 		next.Text, next.Command = "Resolve the warnings, then continue the move:", again

@@ -169,3 +169,17 @@ func TestMoveThatWasCalledADrillHasNoCounts(t *testing.T) {
 		t.Errorf("the later wave: %s", text)
 	}
 }
+
+func TestUnwrittenFailoverOffersNoWayBackToTheLostCluster(t *testing.T) {
+	waves, err := history.Store{Dir: "../../../fixtures/recorded/formats/7"}.Waves()
+	if err != nil {
+		t.Fatal(err)
+	}
+	wave := waves[0]
+	wave.Moves = wave.Moves[:1]
+	wave.Moves[0].Times = history.Times{Started: wave.Moves[0].Times.Started}
+	r := &Report{RunCommand: func(w *history.Wave, _ ...string) string { return w.Name }}
+	if fields := r.nextFields(wave); len(fields) != 1 || !strings.HasPrefix(fields[0].Text, "Continue the move") {
+		t.Errorf("%+v", fields)
+	}
+}
