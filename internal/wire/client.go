@@ -107,6 +107,7 @@ type Client struct {
 
 	hasCheckedBrokers atomic.Bool // see findOtherCluster
 	keepsAsking       atomic.Bool
+	stalled           stalledReads // only if keepsAsking is set
 	isLost            bool
 
 	mu                sync.Mutex

@@ -21,5 +21,6 @@ func NewLostClient(alias string) *Client {
 func (c *Client) IsLost() bool { return c.isLost }
 
 // KeepAsking makes the client try a broker that has let a request time out again at once, with a short timeout. Otherwise it
-// skips that broker for a while, and one optional request that hangs would fail the required ones after it.
+// skips that broker for a while, and one optional request that hangs would fail the required ones after it. A read that has
+// timed out keeps the short timeout until it succeeds.
 func (c *Client) KeepAsking() { c.keepsAsking.Store(true) }

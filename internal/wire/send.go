@@ -146,6 +146,13 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 	if limit == 0 {
 		return nil, errUnresponsive
 	}
+	var reads []brokerRead
+	if c.keepsAsking.Load() {
+		reads = readsIn(n.addr, req)
+	}
+	if c.stalled.hasAny(reads) {
+		limit = min(limit, recheckTimeout)
+	}
 	defer c.waits.begin()()
 	asked, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -167,6 +174,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 	}
 	if callerGaveUp := ctx.Err() != nil && !errors.Is(err, errNoProgress); !callerGaveUp {
 		c.recordOutcome(n.addr, begun, err)
+		c.stalled.record(reads, err)
 	} else {
 		c.waits.recordStall(time.Since(begun) - time.Duration(lastProgress.Load()))
 	}
