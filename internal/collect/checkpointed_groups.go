@@ -1,6 +1,9 @@
 package collect
 
 import (
+	"context"
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -21,4 +24,18 @@ func checkpointedGroups(flows []snapshot.Flow, source string) []string {
 		}
 	}
 	return sorted.Set(out)
+}
+
+// lookUpGroupsOfLostSource reads a target's groups again if its list may omit some, now that the checkpoints have given the names.
+// Otherwise a failover could not tell whether those groups exist there.
+func (c *collector) lookUpGroupsOfLostSource(ctx context.Context, target *cluster, flows []snapshot.Flow) {
+	var names []string
+	for i := range flows {
+		if f := &flows[i]; f.Target == target.Alias && c.byAlias[f.Source].IsAssumedLost() {
+			names = slices.Concat(names, checkpointedGroups(flows[i:i+1], f.Source), c.SavedGroups)
+		}
+	}
+	if len(names) > 0 && target.mayOmitGroups() {
+		target.out.Groups = c.readGroups(ctx, target, names)
+	}
 }

@@ -44,6 +44,7 @@ type Request struct {
 	NamedGroups     []string                // groups to request by name, even if not listed
 	// TimedGroups, if not nil, names the groups whose commit times are wanted on a cluster even if it is no target.
 	TimedGroups func(alias string) []string
+	SavedGroups []string // of a lost source, as a state file has them
 	// FetchUnlistedGroups makes the collector ask the target for every source group by name. A coordinator that is still loading silently
 	// omits its groups from ListGroups, but answers a request by name with an error.
 	FetchUnlistedGroups bool
@@ -151,6 +152,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	}
 	c.eachCluster(func(cl *cluster) { c.connectAndReadMetadata(ctx, cl) })
 	c.readReplicationState(ctx, flows, s.UnselectedFlows)
+	c.eachCluster(func(cl *cluster) { c.lookUpGroupsOfLostSource(ctx, cl, flows) })
 	c.eachCluster(func(cl *cluster) {
 		if cl.isSource {
 			gs := c.readGroups(ctx, cl, checkpointedGroups(flows, cl.Alias))

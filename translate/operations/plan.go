@@ -103,6 +103,9 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 	if p.opts.SourceLost {
 		sel.SavedSnapshot = p.opts.SavedSnapshot
 		s.MarkClusterLost(p.Flow.Source)
+		if sel.State != nil {
+			s.Request.SavedGroups = sel.State.SavedGroups().IDs
+		}
 	}
 	if p.opts.Reverse {
 		s.IncludeReverseFlow(p.Flow)

@@ -359,6 +359,7 @@ func TestFailoverGoesOnAndNamesAFailedRead(t *testing.T) {
 		"nothing fails":               {func(*survivor) {}, 300, ""},
 		"DescribeProducers is denied": {func(s *survivor) { s.deniesProducers = true }, 300, `the list of producers failed: .*TOPIC_AUTHORIZATION_FAILED`},
 		"DescribeProducers hangs":     {func(s *survivor) { s.ignoresProducers = true }, 300, `the list of producers failed: .*after 10s`},
+		"DescribeCluster hangs":       {hang(kmsg.DescribeCluster, func(kmsg.Request) bool { return true }), 300, ""},
 		"Fetch hangs":                 {hang(kmsg.Fetch, isForOrders), 600, `Reading records failed: .*after 10s`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -378,4 +379,26 @@ func TestFailoverGoesOnAndNamesAFailedRead(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFailoverWaitsOnlyOnceForAStalledRead(t *testing.T) {
+	fakekafka.Bubble(t, func(t *testing.T) {
+		s := newSurvivor(t, 1)
+		withSyncs(intact)(s)
+		syncsID := s.cluster.TopicInfo(syncsOfLost).TopicID
+		s.cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			s.cluster.KeepControl()
+			topic := r.(*kmsg.FetchRequest).Topics[0]
+			return nil, nil, topic.Topic == syncsOfLost || topic.TopicID == syncsID
+		})
+		begun := time.Now()
+		p, _ := s.plan(false, plan.Options{})
+		row, named := p.Groups[0].Rows[0], caveatOf(p, plan.CaveatFailedReads).Message
+		if took := time.Since(begun); took < time.Minute || took > 75*time.Second {
+			t.Errorf("with a timeout of a minute, the plan took %s", took)
+		}
+		if !row.HasAcceptedOffset() || *row.TargetOffset != 600 || !strings.Contains(named, "the offset syncs") {
+			t.Errorf("%+v; failed reads: %s", row, named)
+		}
+	})
 }
