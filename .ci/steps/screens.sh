@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# The first screen of diagnose on simulated estates is no worse than it has been, nor are their failovers, and a faulty diagnosis
-# would show.
+# The first screen of diagnose on simulated estates is no worse than it has been, and a faulty diagnosis would show.
 . .ci/common.sh
 
-MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^Test(ScoreHasNotFallen|KnownFalseExitCodes0|EstatesFailOver|KnownSecondCommandAfterATestConsumer)$'
+MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^Test(ScoreHasNotFallen|KnownFalseExitCodes0)$'
 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^TestDeliberateFaults$' -faults

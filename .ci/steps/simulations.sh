@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The randomized tests that "proofs", "tables" and "screens" do not run, at their full size.
+# The randomized tests that "proofs", "tables", "screens" and "failovers" do not run, at their full size.
 . .ci/common.sh
 
 install jq jq # tests of printed commands skip without these
