@@ -3,4 +3,4 @@
 . .ci/common.sh
 
 MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 -v ./cmd/internal/estates \
-  -run '^Test(EstatesFailOver|KnownSecondCommandAfterATestConsumer|EachKindOfRequestFailsInTurn)$'
+  -run '^Test(EstatesFailOver|KnownSecondCommands|EachKindOfRequestFailsInTurn)$'

@@ -155,7 +155,9 @@ func (p *drafter) forwardRoute(topic string) route {
 
 	onTarget := p.to.LookupTopic(name)
 	filter := p.flow.ExplainCheckpointTopicFilter(topic)
-	overridesFilter := p.sel.namesTopic(topic) || onTarget.Known() && (p.sel.Options.AllGroups || p.maySkipInFormerTopic(name))
+	// The source connector's filter may be the wider one. A group needs its offsets in every topic that it finds on the target.
+	isReplicated := p.flow.SourceTopicFilterDecision(topic).IsIncluded()
+	overridesFilter := p.sel.namesTopic(topic) || onTarget.Known() && (isReplicated || p.sel.Options.AllGroups || p.maySkipInFormerTopic(name))
 	switch isMapped := p.sel.TopicMap[topic] != ""; {
 	case isMapped: // --topic-map supplies the name and overrides the filters
 	case !isSure && !onTarget.Known():

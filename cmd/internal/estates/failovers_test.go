@@ -84,6 +84,7 @@ func TestRareEndings(t *testing.T) {
 		{"a lower checkpoint outdates MirrorMaker 2's commit", 468, 1, 0, "DONE"},
 		{"the checkpoints of an old release are given up", 333, 1, 0, "--fallback earliest"},
 		{"a group is above its checkpoint in a topic that is no longer replicated", 408, 2, 0, "warehouse refused (MM2D-704)"},
+		{"only the source connector has a topic", 300201, 1, 0, "DONE"},
 		{"MirrorMaker 2 commits a checkpoint during a planned apply", 224, 1, 0, "DONE"},
 		{"it commits a wrong checkpoint of which the plan has warned", 100264, 3, 5, "booking refused (MM2D-710)"},
 	}
@@ -99,13 +100,15 @@ func TestRareEndings(t *testing.T) {
 	}
 }
 
-// With the source, diagnose sees that the offset of an earlier test is safe again. Without it, the checkpoint is lower, and nothing
-// tells that test from a real move. The failover neither keeps nor lowers that offset unasked.
-func TestKnownSecondCommandAfterATestConsumer(t *testing.T) {
+// With the source, diagnose sees that these offsets on the target are safe. Without it, nothing shows that, and the failover
+// neither keeps nor lowers them unasked.
+func TestKnownSecondCommands(t *testing.T) {
 	pace.SkipUnlessLongRun(t)
-	m := endAll(t, []ending{drawEnding(100739)})[0]
-	if !slices.Equal(m.flaws(), []flaw{notDelivered}) || len(m.commands) != 2 || m.exitCode != 0 {
-		t.Error(m)
+	for offset, seed := range map[string]uint64{"of a test consumer": 100739, "at a checkpoint of 2.8.2, after an upgrade": 300256} {
+		m := endAll(t, []ending{drawEnding(seed)})[0]
+		if !slices.Equal(m.flaws(), []flaw{notDelivered}) || len(m.commands) != 2 || m.exitCode != 0 {
+			t.Errorf("an offset %s: %s", offset, m)
+		}
 	}
 }
 
