@@ -49,7 +49,7 @@ func TestMeasureFailovers(t *testing.T) {
 // bestMoves are the best that the product has reached, by the number of estates from seed 1 on. Raise them when it does better.
 var bestMoves = map[uint64]moveCounts{
 	40:  {promised: 24, done: 34, byCommands: [4]int{1: 30}},
-	300: {},
+	300: {promised: 155, done: 278, byCommands: [4]int{1: 213}},
 }
 
 func TestEstatesFailOver(t *testing.T) {
