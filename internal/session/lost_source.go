@@ -57,7 +57,10 @@ func OpenWithoutSource(ctx context.Context, o Config) (*Session, error) {
 		return s.closeOnError(err)
 	}
 	target, _ := s.clusterOf(id.Target)
-	if found, isFound := o.findFlowOnTarget(ctx, s, id, nil, target); isFound && found.Mode != mm2.ModeDiscovered {
+	found, isFound := o.findFlowOnTarget(ctx, s, id, nil, target)
+	// Without a worker's topics, the names of the replicas can still rule out the default policy.
+	keepsNames := isFound && found.ReplicationPolicy(mm2.Version{}).KeepsNames()
+	if isFound && found.Mode != mm2.ModeDiscovered || keepsNames {
 		s.Request.Flows, s.AddressesOnly = []snapshot.Flow{found}, true
 	}
 	return s, nil
