@@ -68,7 +68,7 @@ func TestPageOrder(t *testing.T) {
 	samples := map[string][]finding.LagSample{"a->b": minuteSamples(0, 70)}
 	page := pageOf(t, r, PageOptions{Samples: samples, RerunCommand: "mm2doctor diagnose x"})
 	wantPageTexts(t, page, "BROKEN a->b: a consumer on b blocks the offset sync of group billing (MM2D-302)", "2026-03-02 14:02:19 UTC",
-		"after a failover", "audit may skip 12 or more records",
+		"after a failover", "audit may skip at least 12 records",
 		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken see MM2D-302 below",
 		"accuracy unknown",
 		"Cause billing has 2 members", "The offset on b", "Fix", "Verify mm2doctor diagnose x",

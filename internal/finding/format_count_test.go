@@ -12,7 +12,7 @@ func TestCountsHaveThousandsSeparators(t *testing.T) {
 		{CountWithNoun(1000, "record"), "1,000 records"},
 		{CountBetween(1951, 3421).WithNoun("duplicate"), "1,951-3,421 duplicates"},
 		{CountBetween(0, 3421).String(), "up to 3,421"},
-		{CountAtLeast(1951).String(), "1,951 or more"},
+		{CountAtLeast(1951).String(), "at least 1,951"},
 		{FormatOffsetPair(3533, 3369), "3533 -> 3369"},
 	} {
 		if c[0] != c[1] {

@@ -68,8 +68,8 @@ func (c *CountRange) Add(t *CountRange) {
 // WithNoun returns text such as "1 record" or "3-12 records".
 func (c *CountRange) WithNoun(noun string) string {
 	switch {
-	case c.IsExact() && c.Min == 1:
-		return "1 " + noun
+	case c != nil && c.Min == 1 && (c.IsExact() || c.Max == nil):
+		return c.String() + " " + noun
 	case c != nil && c.Max != nil && 0 < c.Min && c.Min < *c.Max:
 		return fmt.Sprintf("%s-%s %ss", FormatCount(c.Min), FormatCount(*c.Max), noun)
 	}
@@ -83,13 +83,13 @@ func (c *CountRange) atLeast() int64 {
 	return c.Min
 }
 
-// String formats the count for use before a noun: "12", "up to 12", "3 to 12", "3 or more" or "an unknown number of".
+// String formats the count for use before a noun: "12", "up to 12", "3 to 12", "at least 3" or "an unknown number of".
 func (c *CountRange) String() string {
 	switch {
 	case c.IsUnknown():
 		return "an unknown number of"
 	case c.Max == nil:
-		return FormatCount(c.Min) + " or more"
+		return "at least " + FormatCount(c.Min)
 	case c.Min == *c.Max:
 		return FormatCount(c.Min)
 	case c.Min == 0:
