@@ -35,6 +35,9 @@ type Options struct {
 	CompareRecords func(context.Context, *session.Session, *snapshot.Snapshot, *finding.Report) error
 	// SettleGaps, if not nil, adds to each snapshot of live clusters what the source shows about records that the target may lack.
 	SettleGaps func(context.Context, *session.Session, *snapshot.Snapshot)
+	// SettleDoubts, if not nil, adds to the last snapshot of live clusters what the records show about the doubts of its report. The
+	// checks then run again.
+	SettleDoubts func(context.Context, *session.Session, *snapshot.Snapshot, []finding.RecordDoubt) error
 	// AddStoredProofs, if not nil, adds the proofs of earlier translations to each snapshot before the checks run.
 	AddStoredProofs func(context.Context, *session.Session, *snapshot.Snapshot) error
 
@@ -195,17 +198,29 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 			break
 		}
 	}
-	if o.CompareRecords != nil {
-		if err := o.CompareRecords(ctx, s, snap, r); err != nil {
+	if s.IsLive() {
+		if hasResults, err := o.readRecords(ctx, s, snap, r); err != nil {
 			return nil, err
-		}
-		hasResults := func(f snapshot.Flow) bool { return f.RecordComparisons != nil || f.ContentSamples != nil }
-		if slices.ContainsFunc(snap.Flows, hasResults) {
+		} else if hasResults {
 			r, _ = engine.Run(snap, opts)
 		}
 	}
 	nameUnreadState(r, snap.UnreadState())
 	return &Result{r, snap}, nil
+}
+
+// readRecords adds to the snapshot what the records show about its report.
+func (o *Options) readRecords(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) (hasResults bool, err error) {
+	if o.CompareRecords != nil {
+		err = o.CompareRecords(ctx, s, snap, r)
+	}
+	if err == nil && o.SettleDoubts != nil {
+		err = o.SettleDoubts(ctx, s, snap, r.Doubts)
+	}
+	wasRead := func(f snapshot.Flow) bool {
+		return f.RecordComparisons != nil || f.DoubtReading != nil || f.ContentSamples != nil
+	}
+	return slices.ContainsFunc(snap.Flows, wasRead), err
 }
 
 func needsAllGroups(rechecks []flow.RecheckRequest) bool {

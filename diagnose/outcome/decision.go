@@ -113,7 +113,7 @@ func (d Decision) with(outcome finding.FailoverOutcome, resume *finding.ResumePo
 
 func (d Decision) withTooManyDuplicates(resume finding.ResumePoint) Decision {
 	resume.MayFitLimit = resume.Duplicates == nil || resume.Duplicates.Min <= d.row.Flow.Model.MaxDuplicates()
-	resume.CanBeCounted = resume.MayFitLimit && offsetbounds.RecordComparison(d.row) == nil
+	resume.CanBeCounted = resume.MayFitLimit && offsetbounds.MayBeSettled(d.row)
 	resume.ExceedsDesign = IsJudgedByDesign(d.row)
 	return d.with(finding.OutcomeDuplicates, &resume)
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // OfGroups returns the outcome of each group in each flow, worst first. A group has the outcome of its worst partition.
@@ -15,7 +17,7 @@ func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.Group
 	for _, f := range model.Flows {
 		uncommitted[f.Name()] = UncommittedOf(f)
 	}
-	groups := withoutFailoversToLostSource(model, groupOutcomes(rows, uncommitted))
+	groups := withoutFailoversToLostSource(model, groupOutcomes(model.Flows, rows, uncommitted))
 	addSourceFacts(model, groups, rows)
 	groups = withDepartedGroups(model, groups)
 	for i := range groups {
@@ -59,7 +61,7 @@ var ranks = map[finding.FailoverOutcome]int{
 }
 
 // groupOutcomes combines the rows of each group. uncommitted has, by flow and group, the partitions without a commit.
-func groupOutcomes(rows []finding.PartitionResult, uncommitted map[string]map[string][]Uncommitted) []finding.GroupOutcome {
+func groupOutcomes(flows []*flow.Flow, rows []finding.PartitionResult, uncommitted map[string]map[string][]Uncommitted) []finding.GroupOutcome {
 	type id struct{ flow, group string }
 	at, mayLackMore := map[id]int{}, map[int]bool{}
 	var out []finding.GroupOutcome
@@ -110,7 +112,7 @@ func groupOutcomes(rows []finding.PartitionResult, uncommitted map[string]map[st
 		mayLackMore[n] = mayLackMore[n] || r.Resume.Missing == nil && r.Resume.Skipped == nil
 	}
 	for i := range out {
-		if g := &out[i]; g.Missing == nil || g.Missing.Min > 0 && mayLackMore[i] {
+		if g := &out[i]; g.Missing == nil || g.Missing.Min > 0 && (mayLackMore[i] || g.LacksRecords() && hasUnreadHoles(flows, g)) {
 			g.Missing = g.Missing.Plus(nil)
 		}
 		out[i].MayFitLimit = worst[i].Resume.MayFitLimit && !worst[i].Resume.ExceedsDesign
@@ -119,6 +121,12 @@ func groupOutcomes(rows []finding.PartitionResult, uncommitted map[string]map[st
 		out[i].Text = groupText(&out[i], worst[i])
 	}
 	return out
+}
+
+// hasUnreadHoles reports whether a count of the group's missing records leaves out holes that may have more.
+func hasUnreadHoles(flows []*flow.Flow, g *finding.GroupOutcome) bool {
+	f := lists.FindOrZero(flows, func(f *flow.Flow) bool { return f.Name() == g.Flow })
+	return f != nil && slices.ContainsFunc(f.SourceRowsOf(g.Group), offsetbounds.HasUnreadHoleAhead)
 }
 
 // rankOfGroup is higher for a worse outcome. A partition that is left out does no harm, but a group with that outcome lacks a topic.

@@ -9,7 +9,7 @@ import (
 
 // Describe words the outcome of one group partition that is not excluded, such as "would skip 12 records on b".
 func Describe(row *finding.PartitionResult) string {
-	g := groupOutcomes([]finding.PartitionResult{*row}, nil)
+	g := groupOutcomes(nil, []finding.PartitionResult{*row}, nil)
 	return g[0].Text
 }
 

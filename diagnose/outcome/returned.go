@@ -99,8 +99,8 @@ func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *offsetbounds.
 	case resume.Skipped.Min > 0:
 		return d.with(finding.OutcomeSkipsRecords, resume)
 	case !resume.Skipped.IsZeroCount():
-		resume.Why = fmt.Sprintf("only the records (--records) or the state file of follow show whether offset %d in %s-%d on %s skips any",
-			offset, row.TargetTopicName, row.Part, row.Flow.Target)
+		resume.Why = fmt.Sprintf("only the records or the state file of follow show whether offset %d in %s-%d on %s skips any",
+			offset, row.TargetTopicName, row.Part, row.Flow.Target) + offsetbounds.AdviceToSettle(row)
 		d.Assessment = unknownAt(finding.StageAccuracy, "exact", snapshot.Undetermined(resume.Why))
 		return d.with(finding.OutcomeUnknown, resume)
 	case !resume.Duplicates.IsAtMost(row.Flow.Model.MaxDuplicates()) && !isKeptCurrent(row):

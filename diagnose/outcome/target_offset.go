@@ -76,10 +76,7 @@ func withDeletedRecords(row flow.GroupPartition, out Prediction, deleted loss.Co
 func explainPossibleDeletion(row flow.GroupPartition) string {
 	why := fmt.Sprintf("%s-%d on %s starts at offset %d, and may no longer have records that the group has yet to consume",
 		row.TargetTopicName, row.Part, row.Flow.Target, row.TargetPartition().OrZero().Start.OrZero())
-	if offsetbounds.RecordComparison(row) == nil {
-		why += "; use --records to find out"
-	}
-	return why
+	return why + offsetbounds.AdviceToSettle(row)
 }
 
 // failoverWithoutUsableOffset predicts the failover of a group whose offset on the target is missing or out of range,
@@ -136,6 +133,10 @@ func judgeOffsetInRange(
 	switch {
 	case passed.IsOfRecreatedSource: // the offset syncs are those of the old topic, so this comes before what they show
 		out.setPassedOver(passed)
+	case MayHaveReadOnTarget(row, out.Obstacle):
+		out.Skipped = finding.CountBetween(0, *out.Skipped.Max)
+		out.setUndetermined("committed.target", fmt.Sprintf("it has run on %s, and skips %s that only %[1]s has, unless it has read them there",
+			f.Target, out.Obstacle.Skipped.WithNoun("record")))
 	case !out.Skipped.IsZeroCount() && residence.MayHaveMoved(row):
 		out.setUndetermined("committed.target", explainPossibleMove(row, targetOffset))
 	case out.Skipped.Min > 0 && syncsPredateSourceTopic(row):
@@ -156,6 +157,18 @@ func judgeOffsetInRange(
 		out.Outcome = finding.OutcomeResumes
 	}
 	return out
+}
+
+// MayHaveReadOnTarget reports whether compared records show target-only records below the group's offset, which it may have
+// consumed there. MirrorMaker 2 has overwritten what it committed, so only the operator knows. obstacle may be nil.
+func MayHaveReadOnTarget(row flow.GroupPartition, obstacle *offsetbounds.Obstacle) bool {
+	compared := offsetbounds.RecordComparison(row)
+	if obstacle == nil || obstacle.Kind != offsetbounds.TargetOnlyRecords || compared == nil || compared.TargetOnly == nil {
+		return false
+	}
+	f := row.Flow
+	isRunRecorded := f.Drills.On(f.Target, row.Group) != nil || f.Moves.HasReturned(row.Group)
+	return row.HasRunOnTarget() && !isRunRecorded && !f.Model.IsForMove
 }
 
 // isAboveEndedEpoch reports whether a target offset is safe only if the group's client commits a stale leader epoch.
@@ -208,14 +221,11 @@ func explainUnconfirmedOffset(
 		why = fmt.Sprintf("offset %d on %s may skip records. The offset syncs show only that the correct offset is "+
 			"between %s", targetOffset, f.Target, bounds.String())
 	}
-	if len(f.RecordComparisons) > 0 || f.Model.IsFromPaste() {
-		return why
-	}
-	if out.Obstacle == nil && f.StateWrittenAt == 0 {
+	if offsetbounds.MayBeSettled(row) && out.Obstacle == nil && f.StateWrittenAt == 0 {
 		return why + ". To check the offset, add --records, or pass the journal or state file from " +
 			"`translate` or `follow`"
 	}
-	return why + "; use --records to find out"
+	return why + offsetbounds.AdviceToSettle(row)
 }
 
 // IsExcusedByCompaction reports whether the offset syncs are no reason for a finding about the group's target offset in a

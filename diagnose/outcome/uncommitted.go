@@ -69,9 +69,7 @@ func (u Uncommitted) Decide() Decision {
 		return Decision{Assessment: unknownAt(finding.StageAccuracy, "committed.source", snapshot.Undetermined(resume.Why)), row: row}.
 			with(finding.OutcomeUnknown, resume)
 	}
-	if offsetbounds.RecordComparison(row) == nil {
-		resume.Why += "; use --records to find out"
-	}
+	resume.Why += offsetbounds.AdviceToSettle(row)
 	d := Decision{Assessment: unknownAt(finding.StageAccuracy, "exact", snapshot.Undetermined(resume.Why)), row: row}
 	return d.with(finding.OutcomeUnknown, resume)
 }

@@ -240,7 +240,7 @@ func TestScriptAsksForAFixWithoutSteps(t *testing.T) {
 
 func TestOneVerificationLooksAtAllGroups(t *testing.T) {
 	got := string(text(t, diagnoseLivedIn(t, "several-groups-on-target"), standardScreen))
-	const want = "\nVerify   mm2doctor diagnose mm2.properties --records   # after "
+	const want = "\nVerify   mm2doctor diagnose mm2.properties   # after "
 	if strings.Count(got, "\nFix ") != 3 || strings.Count(got, "\nVerify ") != 1 || !strings.Contains(got, want) {
 		t.Errorf("got\n%s", got)
 	}

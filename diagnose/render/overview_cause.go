@@ -135,6 +135,9 @@ func (p *printer) sayOpenQuestion(s *statements) {
 		s.add(statement{label: term.LabelVerify, text: p.prose(q.Advice), command: q.Command})
 	case len(p.remedies) > 0:
 		s.add(p.verification())
+	case p.report.Summary.NeedsRead:
+		s.say(term.LabelFix, readAdvice)
+		s.add(statement{label: term.LabelVerify, command: p.opts.RerunCommand})
 	case p.recordsCommand() != "":
 		s.add(statement{label: term.LabelVerify, command: p.recordsCommand()})
 	case down >= 0:

@@ -34,10 +34,10 @@ const defaultWaitMinutes = 12
 
 // recordsCommand returns the mm2doctor command to run if only a comparison of records can confirm the target offsets, or "".
 func (p *printer) recordsCommand() string {
-	if s := p.report.Summary; !s.NeedsRecords || s.Outcome != finding.OutcomeUnknown || p.opts.RerunCommand == "" || p.opts.HasComparedRecords {
+	if s := p.report.Summary; !s.NeedsRecords || s.Outcome != finding.OutcomeUnknown || p.opts.RerunCommand == "" {
 		return ""
 	}
-	return withRecords(p.opts.RerunCommand)
+	return strings.Replace(p.opts.RerunCommand, " --records=false", "", 1) + " --records"
 }
 
 // verifyCommand returns the command with which the user checks that the fixes have worked, or "". It looks at everything that
@@ -54,9 +54,6 @@ func (p *printer) verifyCommand(fixes []*finding.Fix) string {
 	for _, input := range inputs {
 		command += " " + finding.ShellQuote(input)
 	}
-	if slices.ContainsFunc(fixes, setsExactOffsets) && !p.opts.HasComparedRecords {
-		command = withRecords(command)
-	}
 	if p.report.Summary.IsOnlyPending {
 		command += p.waitFlag()
 	}
@@ -72,7 +69,6 @@ func longestWait(fixes []*finding.Fix) string {
 	return finding.FormatAge(int64(seconds) * 1000)
 }
 
-// withRecords returns the command with --records, in place of its opposite.
-func withRecords(command string) string {
-	return strings.Replace(command, " --records=false", "", 1) + " --records"
-}
+// readAdvice is for offsets that only records can confirm, if a fetch was denied.
+const readAdvice = "Grant mm2doctor Read on the replicated topics of both clusters, so that it can check the offsets in doubt. " +
+	"mm2doctor acls prints the commands."

@@ -98,6 +98,9 @@ func (p *printer) describeOtherRows() (notes []string) {
 	if lead != nil && len(lead.Fixes) > 0 && p.recordsCommand() != "" {
 		notes = append(notes, "Add --records to see whether the offsets in doubt are safe.")
 	}
+	if lead != nil && len(lead.Fixes) > 0 && p.report.Summary.NeedsRead {
+		notes = append(notes, readAdvice)
+	}
 	return notes
 }
 

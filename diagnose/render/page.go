@@ -28,7 +28,6 @@ type PageOptions struct {
 	Refresh      time.Duration                  // how often a served page reloads itself
 	Problem      string                         // why the report is empty, or why a changed configuration is not in use
 
-	HasComparedRecords bool // the diagnosis ran with --records
 }
 
 // These limits keep the page small enough to mail, whatever the size of the clusters.
@@ -162,7 +161,7 @@ func pageStyle() (_ template.CSS, hash string) {
 
 func newPage(r *finding.Report, o PageOptions) *page {
 	r = r.WithoutLogText()
-	p := newPrinter(r, Options{Screen: term.Screen{Unicode: true}, RerunCommand: o.RerunCommand, HasComparedRecords: o.HasComparedRecords})
+	p := newPrinter(r, Options{Screen: term.Screen{Unicode: true}, RerunCommand: o.RerunCommand})
 	p.showsAllCommands = true
 	overview := p.overview()
 	verdict := pageVerdict{State: overview.state, Word: overview.word, Text: overview.headline}

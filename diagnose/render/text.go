@@ -26,8 +26,7 @@ type Options struct {
 	// ShowPartitions asks for the partitions with a problem, although rows show their groups.
 	ShowPartitions bool
 	// FeedbackHint is a closing line of -v about where to report a wrong diagnosis. A healthy report omits it.
-	FeedbackHint       string
-	HasComparedRecords bool // the diagnosis ran with --records
+	FeedbackHint string
 }
 
 // WriteText writes the first screen of a report, and then the details that the options ask for.

@@ -98,7 +98,7 @@ func (s *Server) servePage(w http.ResponseWriter, _ *http.Request) {
 		return
 	}
 	options := render.PageOptions{Samples: status.Samples, Refresh: s.Watcher.config.Interval, LastSuccess: status.LastSuccess,
-		Problem: secret.MaskLogins(status.failure()), HasComparedRecords: s.Watcher.config.Diagnose.CompareRecords != nil}
+		Problem: secret.MaskLogins(status.failure())}
 	var page bytes.Buffer
 	if err := render.WritePage(&page, status.Report, options); err != nil {
 		http.Error(w, "the page cannot be rendered: "+err.Error(), http.StatusInternalServerError)

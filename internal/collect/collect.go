@@ -192,7 +192,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	storage.Wait()
 	backlogs := make([][]backlog, len(flows))
 	firstUnreplicated := make([][]snapshot.RecordTime, len(flows))
-	lateRecords := make([][]snapshot.FirstRecordTimes, len(flows))
+	first := make([]firstRecords, len(flows))
 	for i, f := range flows {
 		backlogs[i] = c.backlogs(&f)
 		background.Go(func() {
@@ -201,14 +201,14 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 			})
 		})
 		background.Go(func() {
-			c.optional("the first records of "+f.Name(), func() { lateRecords[i] = c.readLateFirstRecords(ctx, &f, isLocal[i]) })
+			c.optional("the first records of "+f.Name(), func() { first[i] = c.readFirstRecords(ctx, &f, isLocal[i]) })
 		})
 	}
 	c.readDetails(ctx, flows)
 	background.Wait()
 	for i := range flows {
 		f := &flows[i]
-		f.FirstUnreplicated, f.LateFirstRecords = firstUnreplicated[i], lateRecords[i]
+		f.FirstUnreplicated, f.LateFirstRecords, f.RecordsAtZero = firstUnreplicated[i], first[i].late, first[i].atZero
 		c.optional("the earlier checkpoints of "+f.Name(), func() {
 			f.CheckpointsBeforeRewind = c.readCheckpointsBeforeRewind(ctx, f)
 			f.OppositeCheckpoints = c.readOppositeCheckpoints(ctx, f)

@@ -10,12 +10,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// readLateFirstRecords finds the source partitions whose first record is newer than an offset sync at or above its offset, as
-// it is after the topic was recreated. It uses only ListOffsets, and only for the topics in isLocal. A partition whose
-// request fails is omitted from the result.
-func (c *collector) readLateFirstRecords(ctx context.Context, f *snapshot.Flow, isLocal map[string]bool) []snapshot.FirstRecordTimes {
+// firstRecords is what the timestamps of the first records show about a flow's partitions.
+type firstRecords struct{ late, atZero []snapshot.FirstRecordTimes }
+
+// readFirstRecords finds the source partitions whose first record is newer than an offset sync at or above its offset, as
+// it is after the topic was recreated. Of the others, it compares those that have lost the offset sync of offset 0. It uses only
+// ListOffsets, and only for the topics in isLocal. A partition whose request fails is omitted from the result.
+func (c *collector) readFirstRecords(ctx context.Context, f *snapshot.Flow, isLocal map[string]bool) firstRecords {
 	src := c.byAlias[f.Source]
 	var queries []wire.ListOffsetsQuery
+	var asked []*snapshot.PartitionSyncs
 	var syncTimes []int64
 	partitions := f.Syncs.OrZero().Partitions
 	for i := range partitions {
@@ -25,21 +29,26 @@ func (c *collector) readLateFirstRecords(ctx context.Context, f *snapshot.Flow, 
 			continue
 		}
 		if at, exists := oldestSyncTimeFrom(syncs, p.Start.OrZero()); exists {
-			queries, syncTimes = append(queries, firstRecordQuery(syncs.Topic, syncs.Partition)), append(syncTimes, at)
+			queries, asked, syncTimes = append(queries, firstRecordQuery(syncs.Topic, syncs.Partition)), append(asked, syncs), append(syncTimes, at)
 		}
 	}
 	if len(queries) == 0 {
-		return nil
+		return firstRecords{}
 	}
 	var late []wire.ListedOffset
+	var unsynced []recordAtZero
 	for i, first := range src.Client.ListOffsets(ctx, queries) {
 		// Compaction or retention may have removed the record at the log start, and a later one may well be newer.
 		isAtLogStart := first.Err == nil && first.Offset == src.partition(first.Topic, first.Partition).Start.OrZero()
-		if isAtLogStart && first.Timestamp > syncTimes[i] {
+		switch oldest := asked[i].Oldest; {
+		case !isAtLogStart:
+		case first.Timestamp > syncTimes[i]:
 			late = append(late, first)
+		case first.Offset == 0 && 0 < oldest.Downstream && oldest.Downstream <= oldest.Upstream:
+			unsynced = append(unsynced, recordAtZero{first, oldest})
 		}
 	}
-	return c.findOnTarget(ctx, f, late)
+	return firstRecords{late: c.findOnTarget(ctx, f, late), atZero: c.compareAtZero(ctx, f, unsynced)}
 }
 
 // oldestSyncTimeFrom returns the time of the oldest offset sync whose upstream offset is at least offset.

@@ -37,6 +37,8 @@ type Report struct {
 
 	PastedInputs *snapshot.PastedInputs `json:"texts,omitempty"` // the Kafka CLI output and logs that the user pasted
 	NextCommand  *SuggestedCommand      `json:"next,omitempty"`  // the command whose output would help most, if the user only pasted CLI output
+	// Doubts has the offsets whose records are worth comparing, and were not compared. It is not part of the JSON.
+	Doubts []RecordDoubt `json:"-"`
 	// Walks holds MirrorMaker 2's steps in each flow, for --tree. It is not part of the JSON.
 	Walks []Walk `json:"-"`
 	// Lag holds the replication lag of each replicated partition, by flow and topic, if it was asked for. It is not part of the JSON.
@@ -204,8 +206,10 @@ type Summary struct {
 	// Suspect and Recurring are as in a Finding, for a partition that shows no progress and has no finding yet.
 	Suspect   string    `json:"suspect,omitempty"`
 	Recurring []LogClue `json:"recurring,omitempty"`
-	// NeedsRecords is set if some target offsets can only be confirmed by comparing records (--records).
+	// NeedsRecords is set if some target offsets can only be confirmed by comparing more records (--records), and NeedsRead if
+	// mm2doctor was denied the records that would confirm them.
 	NeedsRecords bool `json:"-"`
+	NeedsRead    bool `json:"-"`
 	// HasGroupAtRisk is set if some group in scope is not seen to get its records after a failover.
 	HasGroupAtRisk bool `json:"-"`
 	// IsOnlyPending is set if the verdict is unknown only because groups wait for work that is under way.

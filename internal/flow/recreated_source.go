@@ -24,14 +24,13 @@ type LateStart struct {
 
 // MayHaveRecreatedSources is false if no partition of the flow has a LateStart.
 func (f *Flow) MayHaveRecreatedSources() bool {
-	return f != nil && len(f.LateFirstRecords) > 0
+	return f != nil && len(f.LateFirstRecords)+len(f.RecordsAtZero) > 0
 }
 
 // firstRecordOfNewTopic returns nil unless the source's first record is newer than both an offset sync at or above its offset, and
 // its supposed replica. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
 func (row GroupPartition) firstRecordOfNewTopic() *snapshot.FirstRecordTimes {
-	first := FindPartition(row.Flow.LateFirstRecords, row.Topic, row.Part,
-		func(t *snapshot.FirstRecordTimes) (string, int32) { return t.Topic, t.Partition })
+	first := row.findIn(row.Flow.LateFirstRecords)
 	syncs := row.SyncSummary().OrZero()
 	targetStart, isStartKnown := row.TargetPartition().OrZero().Start.Value()
 	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() || syncs == nil || !isStartKnown {
@@ -66,10 +65,39 @@ func (row GroupPartition) mayBeDatedAhead(first *snapshot.FirstRecordTimes) bool
 	return !slices.ContainsFunc(AllStoredSyncs(syncs), isBelowFirst) || row.IsTargetCompacted() == tristate.Yes
 }
 
+func (row GroupPartition) findIn(records []snapshot.FirstRecordTimes) *snapshot.FirstRecordTimes {
+	return FindPartition(records, row.Topic, row.Part, func(t *snapshot.FirstRecordTimes) (string, int32) { return t.Topic, t.Partition })
+}
+
+// SharedFirstRecordTime returns the timestamp of the record at offset 0, if that is the same in both logs, and otherwise 0. It is
+// also 0 for a topic that keeps its name, whose first records may have been replicated in the opposite direction.
+func (row GroupPartition) SharedFirstRecordTime() int64 {
+	first := row.findIn(row.Flow.RecordsAtZero)
+	if first == nil || first.OnSource != first.OnTarget || row.TargetTopicName == row.Topic {
+		return 0
+	}
+	return first.OnSource
+}
+
+// findLateStartAtZero needs no offset sync of the old topic, which compaction removes. If both logs have as many offsets below the
+// oldest sync, and the target's first records are older than the source's first, then those stand in the place of as many others.
+func findLateStartAtZero(row GroupPartition) *LateStart {
+	first, syncs := row.findIn(row.Flow.RecordsAtZero), row.SyncSummary().OrZero()
+	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() {
+		return nil
+	}
+	isReplicatedAgain := syncs.Rewinds > 1 || syncs.LastRewind != nil && syncs.LastRewind.After.Upstream < first.FirstAsNew
+	if isReplicatedAgain || syncs.Oldest.Upstream != syncs.Oldest.Downstream {
+		return nil
+	}
+	start := min(first.FirstAsNew, syncs.Oldest.Upstream)
+	return &LateStart{FirstRecordTimes: *first, MinStart: start, MaxStart: start}
+}
+
 func findLateStart(row GroupPartition) *LateStart {
 	f, first := row.Flow, row.firstRecordOfNewTopic()
 	if first == nil {
-		return nil
+		return findLateStartAtZero(row)
 	}
 	syncs := row.SyncSummary().OrZero()
 	r := &LateStart{FirstRecordTimes: *first, MaxStart: row.SourcePartition().OrZero().End.OrZero()}

@@ -79,8 +79,10 @@ type Flow struct {
 	RecentConnectorOffsets []ConnectorOffset `json:"recentPositions,omitempty"`
 	// CheckpointTaskStarts holds the last 50 times (ms, oldest first) at which a checkpoint task became RUNNING, according to mm2-status.
 	CheckpointTaskStarts Fact[[]int64] `json:"checkpointStarts,omitzero"`
-	// RecordComparisons holds the offsets translated by record comparison (--records), sorted by group, topic and partition.
+	// RecordComparisons holds the offsets translated by record comparison, sorted by group, topic and partition.
 	RecordComparisons []RecordComparison `json:"compared,omitempty"`
+	// DoubtReading is set if RecordComparisons has only the offsets that left a doubt, and such offsets were found.
+	DoubtReading *DoubtReading `json:"doubtReading,omitempty"`
 	// ContentSamples holds what --records found in the newest records of some partitions.
 	ContentSamples []ContentSample `json:"contentSamples,omitempty"`
 	// GapReads holds what the source has at the gaps that offsets alone do not decide, sorted by topic and partition.
@@ -114,6 +116,9 @@ type Flow struct {
 	// LateFirstRecords lists the source partitions whose first record is newer than an offset sync at or above its offset. It
 	// is sorted by topic and partition.
 	LateFirstRecords []FirstRecordTimes `json:"lateFirstRecords,omitempty"`
+	// RecordsAtZero has the timestamps at offset 0 of both logs, where that offset has no offset sync any more, and they show
+	// more than the oldest one does. It is sorted by topic and partition.
+	RecordsAtZero []FirstRecordTimes `json:"recordsAtZero,omitempty"`
 	// CheckpointsBeforeRewind has, for those of these partitions whose replication has gone back, each group's last checkpoint
 	// from before that.
 	CheckpointsBeforeRewind Fact[[]Checkpoint] `json:"checkpointsBeforeRewind,omitzero"`
@@ -146,8 +151,8 @@ type FirstRecordTimes struct {
 	Partition int32  `json:"partition"`
 	OnSource  int64  `json:"onSource"`
 	OnTarget  int64  `json:"onTarget"`
-	// Offset is that of the source's first record. If it is above 0, FirstAsNew is the offset of the target's first record that
-	// is at least as new, or else its log end offset.
+	// Offset is that of the source's first record. FirstAsNew is the offset of the target's first record that is at least as
+	// new, or else its log end offset. A late first record at offset 0 has none.
 	Offset     int64 `json:"offset,omitempty"`
 	FirstAsNew int64 `json:"firstAsNew,omitempty"`
 }

@@ -2,7 +2,7 @@ package snapshot
 
 import "github.com/mm2doctor/mm2doctor/internal/offset/loss"
 
-// RecordComparison is the result of translating one committed offset by comparing source and target records (--records). It holds no record data.
+// RecordComparison is the result of translating one committed offset by comparing source and target records. It holds no record data.
 type RecordComparison struct {
 	Group         string `json:"group"`
 	Topic         string `json:"topic"` // source topic name
@@ -29,6 +29,15 @@ type RecordComparison struct {
 	Absent loss.Absent `json:"absent,omitzero"`
 	Holes  []loss.Hole `json:"holes,omitempty"`
 }
+
+// DoubtReading is the result of comparing records without --records.
+type DoubtReading struct {
+	// Stop says why an offset that decides a verdict was not compared. It has the values of GapRead's.
+	Stop GapReadStop `json:"stop,omitempty"`
+}
+
+// HasComparedAll reports whether --records has had the flow's offsets compared.
+func (f *Flow) HasComparedAll() bool { return len(f.RecordComparisons) > 0 && f.DoubtReading == nil }
 
 // TargetOnlyRecords describes records that exist only on the target, and that a consumer skips if it resumes above a
 // RecordComparison's TargetOffset.

@@ -14,9 +14,10 @@ import (
 // setting has not taken effect (3), that records were found to be missing (4), the stored offsets from a partial read (5),
 // drills, disputed moves and offline brokers (6), the records that a failover has left behind (7), the stored tasks of
 // a disabled flow (8), the traces of a change of direction and of a source topic that has since lost its first records (9),
-// the records that were counted at a gap, and those that the target has deleted too early (10), or the commits that
-// MirrorMaker 2 has replaced, the groups that have moved to a third cluster, and a lost cluster that no flow uses (11).
-const SchemaVersion = 11
+// the records that were counted at a gap, and those that the target has deleted too early (10), the commits that
+// MirrorMaker 2 has replaced, the groups that have moved to a third cluster, and a lost cluster that no flow uses (11), or
+// the first records of logs whose oldest offset syncs are gone (12).
+const SchemaVersion = 12
 
 // Snapshot is the state of all clusters and flows at one time. So that no value is newer than the data it was derived from, the read
 // order is: target group offsets, checkpoints, offset syncs, source group offsets, target end offsets, source end offsets.

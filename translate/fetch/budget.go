@@ -34,6 +34,7 @@ type budgetTracker struct {
 	spare    atomic.Int64 // bytes of their shares that finished searches have not used
 	timedOut atomic.Bool
 	searches *admission
+	isStrict bool // a fetch asks for no more than is left
 	// isQuotaShort is set if proofs were left out or ended because a quota makes them too slow.
 	isQuotaShort atomic.Bool
 

@@ -73,6 +73,8 @@ func (c *cache) load(ctx context.Context, from, to int64, a *allowance) (_ *page
 	p, size := c.stored.find(from), c.fetchSize(from, to)
 	if p != nil {
 		size = p.size
+	} else if a.budget.isStrict {
+		size = int(min(int64(size), max(int64(c.firstSize), min(a.left, a.budget.left()))))
 	}
 	before, loaded := c.count, 0
 	limit, settle := a.memory.reserve(size)

@@ -131,9 +131,10 @@ func (l *locator) noteUsage() {
 func (l *locator) beginReading(ctx context.Context, partitions int) (context.Context, context.CancelFunc) {
 	if l.budget == nil {
 		l.budget = l.opts.Budget.newTracker(partitions)
+		l.budget.isStrict = l.opts.Unasked != nil
 		for alias, c := range l.clusters {
 			if !c.Client.IsLost() {
-				l.fetchers[alias] = &fetcher{client: c.Client, used: &usageCounters{}, budget: l.budget}
+				l.fetchers[alias] = &fetcher{client: c.Client, used: &usageCounters{}, budget: l.budget, access: l.opts.Unasked.accessTo(alias)}
 				l.budget.watchWaitsOf(c.Client)
 				c.Client.LongestWaitWithoutProgress() // forget the stalls of earlier rounds
 			}
@@ -373,10 +374,11 @@ func (l *locator) newReader(ctx context.Context, at planner.ClusterPartition, ca
 	c.stable, c.stored = b.LastStable, l.storedLogs[at]
 	c.sizes = c.stored.knownSizes()
 	return &partitionReader{
-		ctx:       ctx,
-		cache:     c,
-		bounds:    b,
-		allowance: m,
+		ctx:        ctx,
+		cache:      c,
+		bounds:     b,
+		allowance:  m,
+		localStart: l.localStarts[at],
 		offsetForTime: func(ctx context.Context, ms int64) (int64, bool, error) {
 			f.used.times.Add(1)
 			a := f.client.ListOffsetsBatched(ctx, wire.ListOffsetsQuery{Topic: at.Topic, Partition: at.Partition, Timestamp: ms})[0]

@@ -32,6 +32,7 @@ type fetcher struct {
 	client *wire.Client
 	used   *usageCounters
 	budget *budgetTracker
+	access *readAccess // may be nil
 }
 
 func (f *fetcher) page(ctx context.Context, tp kafka.TopicPartition, from int64, size int, committed bool) (*page, error) {
@@ -54,7 +55,15 @@ func (f *fetcher) page(ctx context.Context, tp kafka.TopicPartition, from int64,
 // recordBuffers collect a page's records while their number is unknown, so that each page is allocated once and has no spare capacity.
 var recordBuffers = sync.Pool{New: func() any { return new([]search.Record) }}
 
-func (f *fetcher) fetch(ctx context.Context, q wire.PageQuery) (*page, error) {
+func (f *fetcher) fetch(ctx context.Context, q wire.PageQuery) (p *page, _ error) {
+	err := f.access.try(q.Topic, func() (err error) {
+		p, err = f.fetchPage(ctx, q)
+		return err
+	})
+	return p, err
+}
+
+func (f *fetcher) fetchPage(ctx context.Context, q wire.PageQuery) (*page, error) {
 	p := &page{from: q.From, size: int(q.MaxBytes)}
 	var buffer *[]search.Record
 	r := f.client.FetchPage(ctx, q, func(r *wire.PageRecord) error {

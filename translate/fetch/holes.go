@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // holeSearch looks for records that one target partition lacks. The search for an offset reads only near the commit, whereas
@@ -58,16 +57,20 @@ func (l *locator) findHoles(ctx context.Context, searches []*holeSearch, rereade
 	share := max(minShareBytes, l.budget.left()/int64(len(readable)))
 	l.runSearches("counting missing records in", "partitions", len(readable), func(n int, memory *lease) {
 		s, p := readable[n], readable[n].pair
-		found, allowed := s.holes, &allowance{budget: l.budget, memory: memory, left: share}
-		count := func() loss.Holes {
-			return found.Settle(loss.Reading{
-				Count:      l.recordCounter(reading, p, allowed),
-				Log:        proof.Range{Start: p.src.Start, End: p.src.End},
-				Commit:     l.lowestCommit(s.indexes),
-				IsThorough: l.opts.ComparisonBytes == nil, // otherwise the caller rations what nothing speaks against
-			})
+		query := HoleQuery{
+			Source:   p.from,
+			Log:      p.src.Bounds,
+			IsTiered: tristate.Of(p.syncs.Topics.IsSourceTiered),
+			Holes:    s.holes,
+			From:     l.lowestCommit(s.indexes),
 		}
-		s.holes = rereader.countHoles(l.positions[s.indexes[0]].PartitionPair, found, count)
+		if l.opts.ComparisonBytes == nil { // otherwise the caller rations what nothing speaks against
+			query.Depth = loss.Thorough
+		}
+		// A hole that cannot be read stays possible, so a failure needs no report of its own.
+		allowed := &allowance{budget: l.budget, memory: memory, left: share}
+		count := func() loss.Holes { return l.countHoles(reading, query, allowed).Holes }
+		s.holes = rereader.countHoles(l.positions[s.indexes[0]].PartitionPair, query.Holes, count)
 		p.ledger.Holes = s.holes.Counted()
 	})
 	l.noteUsage()
@@ -83,6 +86,9 @@ func (l *locator) evidenceOfHoles(s *holeSearch) loss.Evidence {
 		Counted:         p.ledger.Holes,
 		Excuse:          p.syncs.HoleExcuse,
 		ToleratesErrors: p.syncs.ToleratesErrors,
+	}
+	if l.opts.CountedHoles != nil {
+		e.Counted = slices.Concat(e.Counted, l.opts.CountedHoles(p.from))
 	}
 	if left := p.syncs.LeftBehind; left != nil {
 		e.LeftBehind = *left
@@ -127,26 +133,4 @@ func (l *locator) lowestCommit(indexes []int) int64 {
 		}
 	}
 	return lowest
-}
-
-// recordCounter reads the source. A hole that it cannot read stays possible, so a failure needs no report of its own.
-func (l *locator) recordCounter(ctx context.Context, p *partitionPair, a *allowance) loss.RecordCounter {
-	const keptRecords = 1 << 12 // neighbouring holes may share a fetch
-	source := l.newReader(ctx, p.from, keptRecords, p.src.Bounds, a)
-	firstLocal := sync.OnceValue(func() int64 {
-		return p.src.End - l.localOffsets(ctx, p.from, p.src, p.syncs.Topics.IsSourceTiered && l.avoidsRemoteTiers())
-	})
-	replicatesAborted := p.syncs.HoleExcuse.CountsAborted()
-	return func(from, to int64) (count, next int64, ok bool) {
-		if from < firstLocal() {
-			return 0, from, false
-		}
-		records, next, err := source.Read(from, to)
-		for _, r := range records {
-			if !r.HasFlags(search.TransactionMarker) && (replicatesAborted || !r.HasFlags(search.Aborted)) {
-				count++
-			}
-		}
-		return count, next, err == nil
-	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
@@ -42,6 +43,10 @@ type Options struct {
 	KeepsProgress bool
 	// ComparisonBytes, unless nil, limits the reading of ranges that nothing speaks against. What is read is subtracted.
 	ComparisonBytes *atomic.Int64
+	// CountedHoles, unless nil, returns the holes of a source partition whose records the caller has counted.
+	CountedHoles func(planner.ClusterPartition) []loss.Hole
+	// Unasked is set if the user has not asked for records to be read. It may be nil.
+	Unasked *Unasked
 }
 
 // Cluster is a cluster alias with its client.
@@ -75,9 +80,11 @@ type locator struct {
 	budget     *budgetTracker
 	pool       recordPool
 	storedLogs map[planner.ClusterPartition]*storedLog
-	stats      Stats
-	failures   readFailures
-	isProving  bool // the searches have ended, and the rest of the read budget goes to proofs
+	// localStarts has, for a reading that nobody has asked for, the first offset of each log that is not in tiered storage.
+	localStarts map[planner.ClusterPartition]int64
+	stats       Stats
+	failures    readFailures
+	isProving   bool // the searches have ended, and the rest of the read budget goes to proofs
 	// storedTranslations has, by index into positions, what the state file proves for the offsets that are searched.
 	storedTranslations map[int]*search.Translation
 	// consumedLost has, by index into positions, the number of offsets that a group had consumed and the source then
@@ -99,6 +106,10 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []planner.Translatio
 
 		storedTranslations: map[int]*search.Translation{},
 	}
+	if l.opts.PageBytes < 1 {
+		l.opts.PageBytes = firstPageBytes
+	}
+	l.opts.PageBytes = min(l.opts.PageBytes, maxPageBytes)
 	var mu sync.Mutex
 	l.opts.Progress = func(s string) {
 		if o.Progress != nil {
@@ -151,10 +162,6 @@ func translateOnce(
 ) ([]planner.TranslationResult, Stats, error) {
 	l := newLocator(ctx, clusters, ps, o)
 	l.stats.RequestedOffsets, l.stats.Partitions = len(ps), len(l.pairs)
-	if l.opts.PageBytes < 1 {
-		l.opts.PageBytes = firstPageBytes
-	}
-	l.opts.PageBytes = min(l.opts.PageBytes, maxPageBytes)
 	for _, p := range l.pairs {
 		if l.clusters[p.to.Cluster].Client.IsLost() {
 			return nil, l.stats, fmt.Errorf("cannot translate offsets to cluster %q: there is no connection to it, and target offsets can only be looked up on the target cluster", p.to.Cluster)

@@ -82,6 +82,7 @@ type partitionReader struct {
 	cache         *cache
 	bounds        search.Bounds
 	allowance     *allowance
+	localStart    int64 // the records below it are in tiered storage, and beyond the budget
 	offsetForTime func(ctx context.Context, ms int64) (offset int64, ok bool, err error)
 }
 
@@ -97,6 +98,10 @@ func (p *partitionReader) Read(from, to int64) ([]search.Record, int64, error) {
 	low, high := max(from, p.bounds.Start), min(to, p.bounds.End)
 	if low >= high {
 		return nil, max(from, to), nil
+	}
+	if low < p.localStart {
+		p.allowance.refused = true
+		return nil, from, search.ErrOverBudget
 	}
 	rs, next, err := p.cache.read(p.ctx, low, high, p.allowance)
 	if err != nil {
@@ -114,7 +119,7 @@ func (p *partitionReader) Read(from, to int64) ([]search.Record, int64, error) {
 }
 
 func (p *partitionReader) OffsetAt(ms int64) (int64, bool, error) {
-	if p.allowance.budget.exhausted() != "" {
+	if p.allowance.budget.exhausted() != "" || p.bounds.Start < p.localStart {
 		p.allowance.refused = true
 		return 0, false, search.ErrOverBudget
 	}

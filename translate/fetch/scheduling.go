@@ -22,19 +22,21 @@ type admission struct {
 	changed *sync.Cond
 	left    func() int64 // the bytes that the read budget and the rate limit still allow
 
+	pagesPerSearch int64
+
 	running      int64
 	pages, bytes int64 // fetched so far, including one assumed page
 }
 
 func newAdmission(left func() int64) *admission {
-	return &admission{changed: sync.NewCond(new(sync.Mutex)), left: left, pages: 1, bytes: assumedPageBytes}
+	return &admission{changed: sync.NewCond(new(sync.Mutex)), left: left, pagesPerSearch: pagesPerSearch, pages: 1, bytes: assumedPageBytes}
 }
 
 // begin waits until the budget should suffice for the running searches and one more, or none runs.
 func (a *admission) begin() {
 	a.changed.L.Lock()
 	defer a.changed.L.Unlock()
-	for a.running > 0 && (a.running+1)*pagesPerSearch*(a.bytes/a.pages) > a.left() {
+	for a.running > 0 && (a.running+1)*a.pagesPerSearch*(a.bytes/a.pages) > a.left() {
 		a.changed.Wait()
 	}
 	a.running++

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -74,31 +75,50 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 	defer cancel()
 	for i, view := range flow.NewModel(snap).Flows {
 		f := &snap.Flows[i]
-		all := planner.Selection{
-			Flow:   f.Name(),
-			Groups: snap.Scope.Groups,
-			Topics: snap.Scope.Topics,
-
-			TranslatesReturnedTopics: true,
-			ConsumedOnTarget:         c.ConsumedOnTarget.along(mm2.FlowID{Source: f.Source, Target: f.Target}),
-		}
-		wants, err := planner.NewDraft(snap, all)
+		positions, err := c.requestsOf(snap, f, snap.Scope.Topics)
 		if errors.As(err, &planner.ClusterReadError{}) {
 			continue // the diagnosis already reports the cluster that could not be read
 		}
 		if err != nil {
 			return withKind(err)
 		}
-		positions := slices.DeleteFunc(wants.OffsetsToTranslate(), func(x planner.TranslationRequest) bool { return !x.HasSource() })
 		o := c.optionsFor(f.Name(), flow.ClusterByAlias(snap, f.Target))
-		o.Progress = s.Progress
+		o.Progress, o.CountedHoles = s.Progress, countedHolesOf(view)
 		if c.IsRepeated {
 			f.RecordComparisons = c.nextComparison(reading, s, view, o).run(positions)
 		} else {
-			f.RecordComparisons = planner.ToRecordComparisons(positions, translateOrExplain(reading, s, positions, o))
+			answers, _ := translateOrExplain(reading, s, positions, o)
+			f.RecordComparisons = planner.ToRecordComparisons(positions, answers)
 		}
 	}
 	return ctx.Err()
+}
+
+// requestsOf returns the offsets of the selected groups in the topics that the patterns match.
+func (c *RecordComparer) requestsOf(snap *snapshot.Snapshot, f *snapshot.Flow, topics []string) ([]planner.TranslationRequest, error) {
+	wants, err := planner.NewDraft(snap, planner.Selection{
+		Flow:   f.Name(),
+		Groups: snap.Scope.Groups,
+		Topics: topics,
+
+		TranslatesReturnedTopics: true,
+		ConsumedOnTarget:         c.ConsumedOnTarget.along(mm2.FlowID{Source: f.Source, Target: f.Target}),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(wants.OffsetsToTranslate(), func(x planner.TranslationRequest) bool { return !x.HasSource() }), nil
+}
+
+// countedHolesOf keeps a comparison from counting again what the snapshot has.
+func countedHolesOf(f *flow.Flow) func(planner.ClusterPartition) []loss.Hole {
+	return func(source planner.ClusterPartition) []loss.Hole {
+		place := func(read *snapshot.GapRead) (string, int32) { return read.Topic, read.Partition }
+		if read := flow.FindPartition(f.GapReads, source.Topic, source.Partition, place); read != nil {
+			return read.Holes
+		}
+		return nil
+	}
 }
 
 func (c *RecordComparer) nextComparison(ctx context.Context, s *session.Session, f *flow.Flow, o fetch.Options) repeatedComparison {
@@ -116,7 +136,8 @@ func (c *RecordComparer) nextComparison(ctx context.Context, s *session.Session,
 		next.followed = c.Followed(ctx, name)
 	}
 	next.translate = func(requests []planner.TranslationRequest) ([]planner.TranslationResult, []kafka.TopicPartition) {
-		return translateOrExplain(ctx, s, requests, next.withFollowersReading(o)), o.Ledgers.TakeContradicted()
+		answers, _ := translateOrExplain(ctx, s, requests, next.withFollowersReading(o))
+		return answers, o.Ledgers.TakeContradicted()
 	}
 	return next
 }
@@ -138,15 +159,15 @@ func (c repeatedComparison) withFollowersReading(o fetch.Options) fetch.Options 
 // translateOrExplain puts an error into each result, so that the diagnosis goes on without the records.
 func translateOrExplain(
 	ctx context.Context, s *session.Session, requests []planner.TranslationRequest, o fetch.Options,
-) []planner.TranslationResult {
-	answers, _, err := fetch.TranslateOffsets(ctx, ClustersForFetch(s), requests, o)
+) ([]planner.TranslationResult, fetch.Stats) {
+	answers, stats, err := fetch.TranslateOffsets(ctx, ClustersForFetch(s), requests, o)
 	if err != nil {
 		answers = make([]planner.TranslationResult, len(requests))
 		for n := range answers {
 			answers[n].Reason = err.Error()
 		}
 	}
-	return answers
+	return answers, stats
 }
 
 func ClustersForFetch(s *session.Session) []fetch.Cluster {

@@ -22,7 +22,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
@@ -126,8 +125,8 @@ func (o *Options) InputFiles(more ...string) []string {
 
 // AddRecordFlags adds --records, --read-budget and --read-rate, which control the reading of source and target records.
 func (o *Options) AddRecordFlags(c *cobra.Command) {
-	c.Flags().BoolVar(&o.Records, "records", false, "compare the records of both clusters to count skipped records and duplicates exactly; needs Read on the topics. "+
-		"--records=false also forbids the default fetch of a few MB at gaps in the offsets")
+	c.Flags().BoolVar(&o.Records, "records", false, "compare the records for all offsets, to count skipped records and duplicates exactly; needs Read on the topics. "+
+		"By default, up to 64 MB are read where the offsets leave a doubt; --records=false forbids that too")
 	o.recordsFlag = c.Flags().Lookup("records")
 	c.Flags().StringVar(&o.ReadBudget, "read-budget", cmdline.DefaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long"+cmdline.AutoBudgetUsage)
 	o.AddReadRateFlag(c)
@@ -167,22 +166,7 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 		return settings, err
 	}
 	opts.AddStoredProofs = o.addStoredProofs
-	opts.SettleGaps = o.gapSettler()
-	if o.Records {
-		comparer := &operations.RecordComparer{IsRepeated: o.isWatching, Followed: o.Followed, ConsumedOnTarget: o.History.ConsumedOnTarget}
-		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
-			limit, err := cmdline.ParseBudget(o.ReadBudget)
-			if err != nil {
-				return err
-			}
-			comparer.Budget, comparer.Files, comparer.IsWanted = limit, o.proofFiles, unsettledGroups(r)
-			// watch compares records only in some rounds, so a finding about their content would come and go.
-			if err := comparer.AddComparisons(ctx, s, snap); err != nil || o.isWatching {
-				return err
-			}
-			return operations.AddContentSamples(ctx, s, snap)
-		}
-	}
+	o.addRecordReaders(&opts)
 	return opts
 }
 

@@ -52,7 +52,7 @@ func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, f
 		return render.WriteJSON(output.WithVerdict(w, string(r.Summary.Verdict)), &view)
 	}
 	if format == "html" {
-		return render.WritePage(w, r, render.PageOptions{RerunCommand: o.RepeatCommand(), HasComparedRecords: o.Records})
+		return render.WritePage(w, r, render.PageOptions{RerunCommand: o.RepeatCommand()})
 	}
 	if format == "prometheus" {
 		return render.WriteMetrics(w, r, nil)
@@ -65,15 +65,14 @@ func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, f
 		return render.WriteCIFormat(w, format, render.FindingsFromReport(r, failOn, code), render.Options{Screen: screen})
 	}
 	opts := render.Options{
-		Screen:             screen,
-		Verbose:            o.Verbose || o.Partitions == "all",
-		ExitCode:           code,
-		RerunCommand:       o.RepeatCommand(),
-		SameInputCommand:   o.sameInputCommand(),
-		ShowWalk:           o.Tree,
-		HasComparedRecords: o.Records,
-		ShowPartitions:     o.Partitions == "problems",
-		ShowGroups:         o.ShowGroups,
+		Screen:           screen,
+		Verbose:          o.Verbose || o.Partitions == "all",
+		ExitCode:         code,
+		RerunCommand:     o.RepeatCommand(),
+		SameInputCommand: o.sameInputCommand(),
+		ShowWalk:         o.Tree,
+		ShowPartitions:   o.Partitions == "problems",
+		ShowGroups:       o.ShowGroups,
 	}
 	if o.AllowPasted {
 		opts.FeedbackHint = feedbackHint

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// addComparedOffsets adds the exact target offsets found by --records to the report. Failed comparisons are listed as not checked.
+// addComparedOffsets adds the exact target offsets found by comparing records to the report. Failed comparisons are listed as not checked.
 func (e *Explainer) addComparedOffsets(rows []Row) {
 	for i := range rows {
 		row, c := rows[i].Result, offsetbounds.RecordComparison(rows[i].Partition)
@@ -46,9 +46,7 @@ func (e *Explainer) addAssumedDuplicates(rows []Row) {
 		if row := rows[i].Result; row.Resume != nil && row.Resume.AssumesRepeats {
 			why := "the target has more offsets than the source. The extra records are either duplicates, or come " +
 				"from other producers and would be skipped in a failover"
-			if offsetbounds.RecordComparison(rows[i].Partition) == nil {
-				why += "; use --records to find out"
-			}
+			why += offsetbounds.AdviceToSettle(rows[i].Partition)
 			e.notChecked.Count(finding.NotChecked{Check: finding.Code(codes.WouldSkipRecords).String(), Flow: row.Flow, Count: 1, Why: why})
 		}
 	}

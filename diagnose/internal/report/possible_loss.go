@@ -17,7 +17,7 @@ import (
 // namePossibleLoss adds to the summary the records that a failover may lose, although nothing is known to be at fault.
 func namePossibleLoss(model *flow.Model, r *finding.Report) {
 	tool := "--records"
-	if slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return len(f.RecordComparisons) > 0 }) {
+	if slices.ContainsFunc(model.Flows, (*flow.Flow).HasComparedAll) {
 		tool = "mm2doctor compare"
 	}
 	addCaution(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
@@ -55,17 +55,12 @@ func describeGapsBesideTolerance(model *flow.Model) string {
 func partitionsWithFittingGaps(model *flow.Model, isWanted func(flow.GroupPartition) bool) string {
 	var names []string
 	for _, s := range model.CheckSubjects(finding.PerPartition) {
-		isAskedAbout := !s.Flow.SelectedByFlag.Groups || slices.ContainsFunc(s.Flow.GroupsOnPartition(s.Topic, s.Row.Part), hasUnreadHoleAhead)
+		isAskedAbout := !s.Flow.SelectedByFlag.Groups || slices.ContainsFunc(s.Flow.GroupsOnPartition(s.Topic, s.Row.Part), offsetbounds.HasUnreadHoleAhead)
 		if isAskedAbout && flow.MayBeReplicatedPartition(model, s) && isWanted(s.Row) && outcome.GapsOf(s.Row).HasFittingGaps() {
 			names = append(names, fmt.Sprintf("%s-%d", s.Topic, s.Row.Part))
 		}
 	}
 	return flow.JoinTruncated(sorted.Set(names), 2)
-}
-
-func hasUnreadHoleAhead(row flow.GroupPartition) bool {
-	logStart := row.SourcePartition().OrZero().Start.OrZero()
-	return offsetbounds.HolesOf(row).Doubt(logStart, row.SourceOffset().OrZero()) != loss.NoDoubt
 }
 
 // describeConditionsOfResuming returns what the counts in the one-line summary add to "would resume", and a row does not.

@@ -76,8 +76,7 @@ func addFlow(r *finding.Report, f causes.Flow) {
 	if r.Workaround == nil {
 		r.Workaround = translateWorkaround(f.Rows)
 	}
-	r.Summary.NeedsRecords = r.Summary.NeedsRecords || slices.ContainsFunc(f.Rows, needsRecordComparison) ||
-		slices.ContainsFunc(f.ReturnedRows, awaitsRecordComparison) || slices.ContainsFunc(f.StaleRows, isUnknownWithoutRecords)
+	addDoubts(r, f)
 }
 
 // summarize writes the headline, and what it would otherwise promise too much about.
@@ -89,7 +88,7 @@ func summarize(model *flow.Model, r *finding.Report) {
 	nameFlowPurposes(model, r)
 	nameLimitsOfProtection(model, r)
 	nameUnintendedSettings(r)
-	r.Summary.NotRead = append(unreadOptionalFacts(model), describeFittingGaps(model, r)...)
+	r.Summary.NotRead = slices.Concat(unreadOptionalFacts(model), describeFittingGaps(model, r), describeUnvouchedOffsets(model, r))
 }
 
 // conclude sets the verdict, and the command that decides what it leaves open. question may be nil.

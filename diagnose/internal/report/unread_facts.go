@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -37,9 +38,13 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 		}
 	}
 	// Offsets do not show a record that was changed, or that compaction has removed from the target alone.
-	hasReadRecords := func(f snapshot.Flow) bool { return len(f.ContentSamples)+len(f.RecordComparisons) > 0 }
+	hasReadRecords := func(f snapshot.Flow) bool { return len(f.ContentSamples) > 0 || f.HasComparedAll() }
 	if !model.IsFromPaste() && !slices.ContainsFunc(model.Snap.Flows, hasReadRecords) {
-		names = append(names, "the records themselves (--records)")
+		how := "--records"
+		if slices.ContainsFunc(model.Flows, offsetbounds.IsReadDenied) {
+			how = "Read is denied"
+		}
+		names = append(names, "the records themselves ("+how+")")
 	}
 	if slices.ContainsFunc(model.Flows, (*flow.Flow).LacksConnectURL) {
 		names = append(names, "the connectors' state and filters (--connect-url)")

@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -100,13 +99,4 @@ func translateHelps(j *causes.Row) bool {
 // needsRecordComparison reports whether the offset syncs leave it open whether the target offset is correct, and comparing records would settle it.
 func needsRecordComparison(j causes.Row) bool {
 	return j.Result.Outcome == finding.OutcomeUnknown && outcome.Predict(j.Partition).MissingField == "exact" && !j.Partition.Flow.Model.IsFromPaste()
-}
-
-func awaitsRecordComparison(row causes.Row) bool {
-	return row.Stage == finding.StageAccuracy && offsetbounds.RecordComparison(row.Partition) == nil
-}
-
-func isUnknownWithoutRecords(row causes.Row) bool {
-	hasFinding := row.Result.Disposition != finding.DispositionUnknown // no record shows whether a commit has expired
-	return row.Result.Outcome == finding.OutcomeUnknown && !hasFinding && awaitsRecordComparison(row)
 }

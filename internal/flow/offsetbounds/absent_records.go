@@ -24,6 +24,9 @@ func AbsentRecords(row flow.GroupPartition) loss.Absent {
 	absent := loss.Absent{Dropped: HolesOf(row).MissingFrom(from), Deleted: CountDeletedOnTarget(row, from)}
 
 	compared := RecordComparison(row)
+	if compared == nil || !compared.Exact {
+		absent.Dropped = absent.Dropped.Or(droppedBeforeSyncs(row, from))
+	}
 	if compared != nil && compared.SourceOffset == commit {
 		absent = withComparison(row, absent, compared)
 	}

@@ -14,7 +14,7 @@ type rowID struct {
 
 var recordComparisonsCache flow.Cache[map[rowID]*snapshot.RecordComparison]
 
-// RecordComparison returns the target offset that --records found by comparing source and target records, or nil if there is none.
+// RecordComparison returns the target offset that was found by comparing source and target records, or nil if there is none.
 func RecordComparison(row flow.GroupPartition) *snapshot.RecordComparison {
 	if len(row.Flow.RecordComparisons) == 0 {
 		return nil

@@ -35,6 +35,12 @@ func HolesWith(row flow.GroupPartition, counted []loss.Hole) loss.Holes {
 	return loss.Find(e)
 }
 
+// HasUnreadHoleAhead reports whether the group has yet to consume a hole whose records would decide whether any is missing.
+func HasUnreadHoleAhead(row flow.GroupPartition) bool {
+	logStart := row.SourcePartition().OrZero().Start.OrZero()
+	return HolesOf(row).Suspicion(logStart, row.SourceOffset().OrZero()).Doubt != loss.NoDoubt
+}
+
 var gapReadsCache flow.Cache[map[kafka.TopicPartition]snapshot.GapRead]
 
 // GapReadOf returns what was read at the gaps of the row's partition. It is the zero value if nothing was tried.
@@ -70,7 +76,7 @@ func evidenceOfHoles(row flow.GroupPartition) (_ loss.Evidence, isKnown bool) {
 	counted := countedHolesCache.PerFlow(row.Flow, countedHoles)[tp]
 	e := loss.Evidence{Source: source, Target: target, Counted: counted, Excuse: row.HoleExcuse()}
 	e.LeftBehind = row.Flow.Moves.NeverReplicated(row.Flow.Source, tp)
-	e.ToleratesErrors = row.SourceConnector().ToleratesErrors()
+	e.ToleratesErrors, e.FirstRecordTime = row.SourceConnector().ToleratesErrors(), row.SharedFirstRecordTime()
 	if summary := row.SyncSummary().OrZero(); summary != nil {
 		e.Syncs, e.Tracked = syncsAroundHoles(row, *summary, ranges.LogEnds{Source: source.End, Target: target.End}), summary.Holes
 	}

@@ -67,11 +67,7 @@ func checkRecordsBeforeStart(row flow.GroupPartition, b *Bounds) (missing *findi
 	why = fmt.Sprintf("it has yet to consume offsets %d to %d of %s-%d, and %s has no offset sync for them",
 		from, start.Upstream-1, row.Topic, row.Part, f.Name())
 	if compared == nil || !compared.Exact || compared.SourceOffset != b.SourceOffset {
-		why += fmt.Sprintf("; %s may have these records already, or lack them", f.Target)
-		if len(f.RecordComparisons) == 0 {
-			why += "; use --records to find out"
-		}
-		return nil, why
+		return nil, why + fmt.Sprintf("; %s may have these records already, or lack them", f.Target) + AdviceToSettle(row)
 	}
 	gap := loss.BetweenSyncs(syncstore.Sync{Upstream: from, Downstream: b.Low}, start)
 	if gap.Size() <= 0 {

@@ -24,6 +24,7 @@ const (
 	NoInsertedHeader
 	NoAccessWithoutACL
 	NoGroupOffsetSync
+	RecordsUnreadThere
 )
 
 // ProductionStillOn and ProductionMovedTo are the two answers to the question which side is production.
@@ -59,6 +60,8 @@ func (c Condition) String() string {
 		return "allow.everyone.if.no.acl.found is false on " + c.Cluster
 	case NoGroupOffsetSync:
 		return "MirrorMaker 2 syncs no group offsets to " + c.Cluster
+	case RecordsUnreadThere:
+		return "the groups have not read these records on " + c.Cluster
 	}
 	return ""
 }

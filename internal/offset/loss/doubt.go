@@ -1,8 +1,11 @@
 package loss
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
-// Doubt says how badly a partition's unread holes are explained. A reader with a budget begins with the highest.
+// Doubt says how badly a hole that was not read is explained.
 type Doubt int
 
 const (
@@ -11,33 +14,76 @@ const (
 	AmongMarkers
 	// LargeHole means that only compaction or an aborted transaction can explain a hole.
 	LargeHole
-	// MayBeDropped means that the holes are too rare to show transactions, or that the connector tolerates errors.
+	// MayBeDropped means that the holes are too rare to show transactions, or that one is far larger than the others.
 	MayBeDropped
 	// NothingFits means that neither transactions nor compaction fit a hole.
 	NothingFits
 )
 
-// Doubt judges the holes that end above an offset, that the source still has, and that offsets alone do not decide.
-func (hs Holes) Doubt(logStart, from int64) (doubt Doubt) {
-	if !hs.Excuse.leavesDoubt() {
-		return NoDoubt
+// Suspicion says how much a hole deserves to be read. A reader with a budget begins with the highest.
+type Suspicion struct {
+	Doubt Doubt
+	// Excess is how many more offsets the hole lacks than is usual in its partition, for each offset sync that it spans.
+	Excess float64
+	// IsUrgent is set if the hole is worth more than a sample: nothing fits it, or it stands out where the connector drops records.
+	IsUrgent bool
+}
+
+func (s Suspicion) Compare(other Suspicion) int {
+	if s.IsUrgent != other.IsUrgent {
+		if s.IsUrgent {
+			return 1
+		}
+		return -1
 	}
-	for _, h := range hs.All {
-		isReadable := max(h.Counted.End, logStart, from) < h.Source.End
-		open := hs.openOffsets(h)
-		switch {
-		case !isReadable || open == 0:
-		case !hs.fitsHarmlessCause(h, open, logStart):
-			return NothingFits
-		case hs.toleratesErrors, hs.Excuse != Compaction && !hs.hasMarkers && len(hs.All) <= maxSmall:
-			doubt = max(doubt, MayBeDropped)
-		case h.ExceedsMarkers():
-			doubt = max(doubt, LargeHole)
-		default:
-			doubt = max(doubt, AmongMarkers)
+	return cmp.Or(cmp.Compare(s.Doubt, other.Doubt), cmp.Compare(s.Excess, other.Excess))
+}
+
+// Suspicion returns the highest among the holes that end above an offset, that the source still has, and that offsets alone
+// do not decide.
+func (hs Holes) Suspicion(logStart, from int64) Suspicion {
+	_, highest := hs.mostSuspicious(logStart, func(h *Hole) bool { return max(h.Counted.End, logStart, from) < h.Source.End })
+	return highest
+}
+
+// mostSuspicious returns the index of a readable hole, or -1 if none leaves a doubt. Of equals, it takes the newest.
+func (hs Holes) mostSuspicious(logStart int64, isReadable func(*Hole) bool) (index int, highest Suspicion) {
+	index = -1
+	for i := range slices.Backward(hs.All) {
+		if !isReadable(&hs.All[i]) {
+			continue
+		}
+		if s := hs.suspicionOf(hs.All[i], logStart); s.Compare(highest) > 0 {
+			index, highest = i, s
 		}
 	}
-	return doubt
+	return index, highest
+}
+
+func (hs Holes) suspicionOf(h Hole, logStart int64) Suspicion {
+	if !hs.Excuse.leavesDoubt() {
+		return Suspicion{}
+	}
+	open := hs.openOffsets(h)
+	if isCountUnfinished := h.IsConfirmed() && h.Unexplained() > h.shownLoss(); open == 0 && isCountUnfinished {
+		return Suspicion{Doubt: MayBeDropped, IsUrgent: true}
+	}
+	if open == 0 {
+		return Suspicion{}
+	}
+	excess := hs.usual.without(h).excessOf(open, h.Target.Len())
+	s := Suspicion{Doubt: AmongMarkers, Excess: h.perSync(excess)}
+	isRare := !hs.hasMarkers && len(hs.All) <= maxSmall
+	standsOut := excess > chanceMarkers && s.Excess > 2*hs.longestHarmlessRun
+	switch {
+	case !hs.fitsHarmlessCause(h, open, logStart):
+		s.Doubt, s.IsUrgent = NothingFits, true
+	case hs.Excuse != Compaction && (isRare || standsOut):
+		s.Doubt, s.IsUrgent = MayBeDropped, standsOut && hs.toleratesErrors
+	case h.ExceedsMarkers():
+		s.Doubt = LargeHole
+	}
+	return s
 }
 
 // leavesDoubt reports whether a hole may or may not be a loss, so that only its records can tell.

@@ -50,7 +50,7 @@ func TestGapIsUnsettledUnlessItsOwnPartitionExplainsIt(t *testing.T) {
 		for _, gap := range FindGaps(e).Unsettled {
 			unsettled += gap.Missing.Max
 		}
-		if doubt := Find(e).Doubt(c.logStart, 0); unsettled != c.wantUnsettled || doubt != c.wantDoubt {
+		if doubt := Find(e).Suspicion(c.logStart, 0).Doubt; unsettled != c.wantUnsettled || doubt != c.wantDoubt {
 			t.Errorf("%s: %d offsets are unsettled, doubt %d; want %d, %d", name, unsettled, doubt, c.wantUnsettled, c.wantDoubt)
 		}
 	}

@@ -25,6 +25,9 @@ type Evidence struct {
 	Excuse     Excuse
 	// ToleratesErrors is set for errors.tolerance=all. A hole of any size may then be a rejected record.
 	ToleratesErrors bool
+	// FirstRecordTime is set if both logs begin at offset 0 with the same record, and is its timestamp (Unix ms). Replication
+	// began there, also if compaction has removed the offset sync that said so.
+	FirstRecordTime int64
 }
 
 // WithReached appends the offsets that replication has reached since the last offset sync, if they end a hole.
@@ -41,6 +44,10 @@ func Find(e Evidence) Holes {
 		return Holes{Excuse: e.Excuse}
 	}
 	pairs := e.syncPairs()
+	var replicas int64
+	if len(pairs) > 0 {
+		replicas = slices.MaxFunc(pairs, comparePairs).Target - slices.MinFunc(pairs, comparePairs).Target
+	}
 	counted := e.usableCounts(pairs)
 	passes := splitAtRewinds(withEndsOf(counted, pairs))
 	var all []Hole
@@ -58,7 +65,7 @@ func Find(e Evidence) Holes {
 			}
 		}
 	}
-	holes := Holes{LeftBehind: e.LeftBehind.within(all), Excuse: e.Excuse}
+	holes := Holes{LeftBehind: e.LeftBehind.within(all), Excuse: e.Excuse, usual: usualHoles{replicas: replicas}}
 	if len(e.Syncs) > 0 {
 		holes.reached = e.Syncs[len(e.Syncs)-1].Upstream
 	}
@@ -137,7 +144,7 @@ func (e Evidence) syncPairs() []proof.OffsetPair {
 	// Replication began in the middle of the log, as it does after the target topic was recreated. If the first offset
 	// syncs are gone, that still shows: the target has too few offsets below the oldest one.
 	head := Between(proof.OffsetPair{Source: e.Source.Start}, first)
-	isTelling := first.Target == 0 || !e.IsSourceLost && (e.Excuse == NoExcuse || head.ExceedsMarkers())
+	isTelling := first.Target == 0 || e.FirstRecordTime > 0 || !e.IsSourceLost && (e.Excuse == NoExcuse || head.ExceedsMarkers())
 	if head.Size() > 0 && isTelling {
 		pairs = append(pairs, head.start())
 	}

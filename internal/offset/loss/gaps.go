@@ -26,8 +26,8 @@ type Gaps struct {
 	BeforeSyncs int64
 }
 
-// FindGaps returns the gaps after the oldest offset sync. It leaves out those that lie below the target's log start
-// offset, since the target would have deleted their records by now.
+// FindGaps returns the gaps after the oldest offset sync, and before it if the logs begin with the same record. It leaves out
+// those that lie below the target's log start offset, since the target would have deleted their records by now.
 //
 // The source's log start offset must have been read after the target's log end offset. Every replica of a deleted record
 // then lies below that end, which shows that retention has overtaken a connector that is still stopped.
@@ -36,6 +36,9 @@ func FindGaps(e Evidence) (gaps Gaps) {
 		return gaps
 	}
 	oldest, synced, logStart := e.Syncs[0], e.Syncs, e.Source.Start
+	if e.FirstRecordTime > 0 {
+		oldest = syncstore.Sync{}
+	}
 	if oldest.Downstream >= e.Target.Start {
 		gaps.BeforeSyncs = max(0, oldest.Upstream-oldest.Downstream)
 	}
@@ -59,6 +62,10 @@ func FindGaps(e Evidence) (gaps Gaps) {
 		gap := Gap{Hole: h, Missing: Count{max(0, missing.Min), missing.Max}, IsAtEnd: h.Target.End == e.Target.End}
 		if gap.Time = 0; !gap.IsAtEnd {
 			gap.Time = timeOf(h, e.Tracked, synced)
+		}
+		// Each compaction makes the oldest offset sync a later one, so that date would end the acceptance of the gap.
+		if isBeforeSyncs := h.Source.Start < synced[0].Upstream; isBeforeSyncs && e.FirstRecordTime > 0 {
+			gap.Time = e.FirstRecordTime
 		}
 		switch open := holes.openOffsets(h); {
 		case missing.Min > 0 && e.Excuse.ExpectsEveryRecord():

@@ -16,15 +16,23 @@ type Holes struct {
 	// suspects leaves out what is taken for transaction markers, which is nearly every hole of a transactional partition.
 	suspects []Hole
 	// hasMarkers is set if a count has found offsets without records. Transactions elsewhere in the cluster do not set it.
-	hasMarkers      bool
-	toleratesErrors bool
-	reached         int64 // the source offset that replication is last known to have reached
+	hasMarkers bool
+	// longestHarmlessRun is the most offsets without records that a count has found between two offset syncs.
+	longestHarmlessRun float64
+	usual              usualHoles
+	toleratesErrors    bool
+	reached            int64 // the source offset that replication is last known to have reached
 }
 
 // with returns the same partition with these holes.
 func (hs Holes) with(all []Hole) Holes {
 	hs.All, hs.suspects = all, nil
 	hs.hasMarkers = slices.ContainsFunc(all, func(h Hole) bool { return h.EmptyOffsets() > 0 })
+	hs.usual.lacking, hs.longestHarmlessRun = 0, 0
+	for _, h := range all {
+		hs.usual.add(h)
+		hs.longestHarmlessRun = max(hs.longestHarmlessRun, h.perSync(float64(h.EmptyOffsets())))
+	}
 	// A count that the history gives says nothing about markers elsewhere in the partition.
 	wasSampled := func(h Hole) bool { return h.wasRead() && hs.LeftBehind.OffsetsIn(h) < h.Size() }
 	isPlain := !hs.hasMarkers && (hs.Excuse == NoExcuse || slices.ContainsFunc(all, wasSampled))
@@ -50,6 +58,20 @@ func (hs Holes) MissingFrom(offset int64) (sum Count) {
 		sum = sum.Plus(h.MissingFrom(offset, hs.Excuse))
 	}
 	return sum
+}
+
+// HasCountedLoss reports whether the source was seen to have more records in a hole than the target has offsets.
+func (hs Holes) HasCountedLoss() bool {
+	return slices.ContainsFunc(hs.All, func(h Hole) bool { return h.shownLoss() > hs.LeftBehind.OffsetsIn(h) })
+}
+
+// HasUnplacedLoss reports whether a source offset lies inside a hole that lacks records, or may. Only its exact translation
+// shows on which side of it they are.
+func (hs Holes) HasUnplacedLoss(offset int64) bool {
+	return slices.ContainsFunc(hs.suspects, func(h Hole) bool {
+		missing := h.MissingFrom(offset, hs.Excuse)
+		return h.Source.Start < offset && missing.Min < missing.Max && h.MissingFrom(h.Source.Start, hs.Excuse).Min > 0
+	})
 }
 
 // MissingFromExact is MissingFrom for a source offset whose exact translation is known. That shows on which side of the

@@ -80,7 +80,7 @@ func TestOneMarkerEndsTheReadingOfSmallHoles(t *testing.T) {
 	if got := holes.MissingFrom(0); got != (Count{}) || log.fetches != 99 {
 		t.Errorf("%v missing, after %d fetches", got, 100-log.fetches)
 	}
-	if got := holes.Settle(Reading{Count: log.count, IsThorough: true}).MissingFrom(0); got != Exactly(2) {
+	if got := holes.Settle(Reading{Count: log.count, Depth: Thorough}).MissingFrom(0); got != Exactly(2) {
 		t.Errorf("a thorough count finds %v", got)
 	}
 }
@@ -177,7 +177,7 @@ func TestSmallHolesOfAConnectorThatToleratesErrors(t *testing.T) {
 		t.Errorf("%v are missing before the count", got)
 	}
 	withOneMarker := func(from, to int64) (int64, int64, bool) { return to - from - 1, to, true }
-	e.Counted = Find(e).Settle(Reading{Count: withOneMarker, IsThorough: true}).Counted()
+	e.Counted = Find(e).Settle(Reading{Count: withOneMarker, Depth: Thorough}).Counted()
 	e.Syncs = evidenceOf(Aborts, 0, 0, 40, 29).Syncs
 	if got := Find(e).MissingFrom(0); got != Exactly(7) || len(e.Counted) != 3 {
 		t.Errorf("%v are missing in %v", got, e.Counted)

@@ -20,23 +20,51 @@ const (
 	maxReplicas = 1 << 20
 )
 
+// Depth says which holes are worth reading.
+type Depth int
+
+const (
+	// Suspects are the holes that stand out or that markers cannot explain, and small ones until the first marker is found.
+	Suspects Depth = iota
+	// OnlyUrgent is for the part of a budget that a healthy partition must not use.
+	OnlyUrgent
+	// Thorough also looks for a few missing records among markers. In every round of a service, that would read all traffic.
+	Thorough
+)
+
 // Reading says which holes Settle reads.
 type Reading struct {
 	Count  RecordCounter
 	Log    proof.Range // of the source
 	Commit int64       // the lowest of any group
-	// IsThorough also looks for a few missing records among markers. In every round of a service, that would read all traffic.
-	IsThorough bool
+	Depth  Depth
 }
 
 // Settle counts the source's records in the holes that end above the commit, and goes on where earlier counts have stopped.
-// It begins with the newest. From the first that has a marker on, it reads only those that markers cannot explain.
+// It begins with the most unusual, and takes the rest from the newest on.
 func (hs Holes) Settle(r Reading) Holes {
-	all := slices.Clone(hs.All)
-	if r.countSuspects(all, hs.AreSmallOnesHarmless() && !r.IsThorough) && r.IsThorough {
-		r.countFrom(all, r.Log.End-hs.recentOffsets())
+	hs, ok := r.countUnusual(hs.with(slices.Clone(hs.All)))
+	if !ok || r.Depth == OnlyUrgent {
+		return hs
 	}
-	return hs.with(all)
+	if r.countSuspects(hs.All, hs.AreSmallOnesHarmless() && r.Depth != Thorough) && r.Depth == Thorough {
+		r.countFrom(hs.All, r.Log.End-hs.recentOffsets())
+	}
+	return hs.with(hs.All)
+}
+
+// countUnusual chooses again after each fetch, since markers in one hole make those like it ordinary.
+func (r Reading) countUnusual(hs Holes) (_ Holes, ok bool) {
+	for {
+		i, suspicion := hs.mostSuspicious(r.Log.Start, r.isOpen)
+		if suspicion.Doubt < MayBeDropped || r.Depth == OnlyUrgent && !suspicion.IsUrgent {
+			return hs, true
+		}
+		if !r.countMore(&hs.All[i]) {
+			return hs, false
+		}
+		hs = hs.with(hs.All)
+	}
 }
 
 // recentOffsets is how much of the end of a transactional log a thorough count reads, if a group has yet to consume it.

@@ -16,6 +16,7 @@ import (
 // a row's offset, an earlier result made from parts, and a level written by hand.
 func TestOnlyTheseFunctionsGetPastTheChecker(t *testing.T) {
 	want := []string{
+		"operations/doubt_offset_memory.go harmAt sets TargetOffset", // of a snapshot, which is never committed
 		"plan/row.go SetOffset sets TargetOffset",
 		"plan/safety.go Safeties writes a level",                     // it reads a count of that name
 		"planner/actions.go refuse sets TargetOffset",                // to nil

@@ -13,7 +13,7 @@ import (
 // Each holds no name of the user's, or Anonymize replaces it as a whole.
 var readableFields = strings.Fields(`
 	Acl.Operation Acl.Pattern Acl.Permission Acl.Resource Cluster.GroupPartitions Cluster.Version
-	ConnectionFailure.Protocol Flow.ConnectorARNs Flow.Mode Flow.WorkerVersion GapRead.Stop Group.ProtocolType Group.State Group.Type
+	ConnectionFailure.Protocol DoubtReading.Stop Flow.ConnectorARNs Flow.Mode Flow.WorkerVersion GapRead.Stop Group.ProtocolType Group.State Group.Type
 	LeftBehind.Replay LintFinding.Bugs LintFinding.Setting LintFinding.Severity LintFinding.Slug LintFix.Mode LogError.Bugs LogError.Cause LogError.Client
 	LogError.Exception LogError.Kind LogError.Level LogError.Stops LogMessage.Cause LogMessage.Exception LogMessage.Kind
 	LogSummary.Version OddClient.DiffersIn OddClient.Type OffsetSyncSummary.History Permission.Allowed Permission.Denied

@@ -79,7 +79,7 @@ func TestReadRejectsInvalidSnapshots(t *testing.T) {
 		{"followed by another", whole + whole, "unexpected data after"},
 		{"followed by text", whole + "x", "unexpected data after"},
 		{"future", `{"schemaVersion": 99, "tool": "mm2doctor 7"}`,
-			"schemaVersion 99; this mm2doctor reads up to 11; use the version that wrote it (mm2doctor 7)"},
+			"schemaVersion 99; this mm2doctor reads up to 12; use the version that wrote it (mm2doctor 7)"},
 		{"zero", `{"tool": "x"}`, "schemaVersion 0"},
 		{"wrong type", `{"schemaVersion": 1, "clusters": 3}`, "capture it again"},
 		{"a list", `[1]`, "capture it again"},

@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -34,6 +35,10 @@ func (p earlierRecordsBelowOffset) Finding() *finding.Finding {
 }
 
 func (p earlierRecordsBelowOffset) Fixes(m check.MergedFinding) []repair.Fix {
+	if !slices.ContainsFunc(m.GroupPartitions(), offsetbounds.MayBeSettled) {
+		compare := repair.ManualStep{Text: "list the records that only the target has", Command: repair.CompareTopicCommand(m.Flow, p.row.Topic, "").Command}
+		return repair.KafkaFix("Compare the topic. If the groups do not need the records that only the target has, accept this finding.", 0, compare)
+	}
 	text := "Compare the records. If the groups would skip any, that report shows offsets that skip none. " +
 		"If the groups do not need those records, accept this finding."
 	return repair.KafkaFix(text, 0, repair.ManualStep{

@@ -24,6 +24,9 @@ func findUnconsumedBelowOffset(row flow.GroupPartition) check.Problem {
 	if failover.Obstacle.IsAboutEarlierRecords() {
 		return earlierRecordsBelowOffset{row, failover.Obstacle}
 	}
+	if failover.Outcome == finding.OutcomeUnknown && outcome.MayHaveReadOnTarget(row, failover.Obstacle) {
+		return recordsMaybeRead{unconsumedBelowOffset{row, failover.Obstacle}}
+	}
 	if failover.Outcome != finding.OutcomeSkipsRecords || failover.Obstacle == nil || failover.Obstacle.Skipped.Min == 0 {
 		return nil
 	}

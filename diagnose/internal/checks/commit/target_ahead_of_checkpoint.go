@@ -227,9 +227,8 @@ func (p offsetAhead) likelyReason() string {
 func (p offsetAhead) whyItMayBeRight() string {
 	row, f := p.row, p.row.Flow
 	generations := f.PossibleReleases().TranslationGenerations
-	canCompareRecords := !f.Model.IsFromPaste() && offsetbounds.RecordComparison(row) == nil
 	switch {
-	case canCompareRecords && outcome.Predict(row).Outcome == finding.OutcomeUnknown:
+	case offsetbounds.MayBeSettled(row) && outcome.Predict(row).Outcome == finding.OutcomeUnknown:
 		return "It may come from translate or follow; --records shows whether it is too high"
 	case generations.Has(mm2.Gen341) || generations.Has(mm2.Gen352):
 		return "Up to 3.7.0, that is normal after a restart; --mm2-version gives the release"

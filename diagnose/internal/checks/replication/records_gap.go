@@ -48,15 +48,25 @@ func isReportedForGroup(row flow.GroupPartition) bool {
 type gapTotal struct {
 	missing    loss.Count
 	partitions int
+	hasUnread  bool // other gaps may lack more
+}
+
+func (t gapTotal) records() string {
+	if t.hasUnread {
+		return finding.CountAtLeast(t.missing.Min).WithNoun("record")
+	}
+	return finding.CountOf(t.missing).WithNoun("record")
 }
 
 var gapTotalCache flow.Cache[gapTotal]
 
 func sumGaps(f *flow.Flow) (total gapTotal) {
 	for _, row := range replicatedPartitions(f) {
-		if gaps := outcome.GapsOf(row); len(gaps.Lost) > 0 {
-			total = gapTotal{total.missing.Plus(gaps.Missing()), total.partitions + 1}
+		gaps := outcome.GapsOf(row)
+		if len(gaps.Lost) > 0 {
+			total.missing, total.partitions = total.missing.Plus(gaps.Missing()), total.partitions+1
 		}
+		total.hasUnread = total.hasUnread || gaps.HasFittingGaps() || len(gaps.Unsettled) > 0
 	}
 	return total
 }
@@ -76,7 +86,7 @@ func (p partitionGap) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Kind:       check.KindGap,
 		OccurredMs: gap.Time,
-		Title:      fmt.Sprintf("Replication to %s has lost %s", f.Target, finding.CountOf(total.missing).WithNoun("record")),
+		Title:      fmt.Sprintf("Replication to %s has lost %s", f.Target, total.records()),
 		Cause: fmt.Sprintf("%s-%d on %s lacks %s of %s-%d, between source offsets %d and %d", row.TargetTopicName, row.Part, f.Target,
 			finding.CountOf(gap.Missing).WithNoun("record"), row.Topic, row.Part, gap.Source.Start, gap.Source.End),
 		Consequence: "Consumers on " + f.Target + " never receive these records: MirrorMaker 2 does not go back for them.",
@@ -86,8 +96,7 @@ func (p partitionGap) Finding() *finding.Finding {
 		fd.Consequence += " The count is a range because some offsets may have held transaction markers."
 	}
 	if total.missing != gap.Missing {
-		fd.Cause += fmt.Sprintf(". All gaps, accepted or not, lack %s in %s",
-			finding.CountOf(total.missing).WithNoun("record"), finding.CountWithNoun(total.partitions, "partition"))
+		fd.Cause += fmt.Sprintf(". All gaps, accepted or not, lack %s in %s", total.records(), finding.CountWithNoun(total.partitions, "partition"))
 	}
 	fd.AddEvidence("before the gap", finding.FormatOffsetPair(gap.Source.Start, gap.Target.Start))
 	fd.AddEvidence("after the gap", finding.FormatOffsetPair(gap.Source.End, gap.Target.End))

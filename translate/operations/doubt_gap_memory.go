@@ -1,4 +1,4 @@
-package gaps
+package operations
 
 import (
 	"maps"
@@ -14,12 +14,12 @@ import (
 const (
 	// maxUnseen lets the counts outlast an outage of a cluster, but not a deleted topic for ever.
 	maxUnseen = 24 * time.Hour
-	// maxRemembered limits the holes of one partition. The oldest go first.
-	maxRemembered = 256
+	// maxRememberedHoles limits the holes of one partition. The oldest go first.
+	maxRememberedHoles = 256
 )
 
-// memory has the counts of earlier snapshots, so that a hole is read once, and a loss outlasts the source's retention.
-type memory map[logPair]remembered
+// gapMemory has the counts of earlier snapshots, so that a hole is read once, and a loss outlasts the source's retention.
+type gapMemory map[logPair]rememberedGaps
 
 // logPair identifies a source log and its target log. Without topic ids (KIP-516, 2.8), any rewind may mean a new topic.
 type logPair struct {
@@ -29,7 +29,7 @@ type logPair struct {
 	rewinds            int64
 }
 
-type remembered struct {
+type rememberedGaps struct {
 	snapshot.GapRead
 	newestSync int64 // its source offset
 	seenAtMs   int64
@@ -46,7 +46,7 @@ func logPairOf(row flow.GroupPartition) logPair {
 }
 
 // recall returns the counts that still hold.
-func (m memory) recall(row flow.GroupPartition) snapshot.GapRead {
+func (m gapMemory) recall(row flow.GroupPartition) snapshot.GapRead {
 	earlier := m[logPairOf(row)]
 	targetStart := row.TargetPartition().OrZero().Start.OrZero()
 	earlier.Holes = slices.DeleteFunc(slices.Clone(earlier.Holes), func(counted loss.Hole) bool {
@@ -61,14 +61,14 @@ func (m memory) recall(row flow.GroupPartition) snapshot.GapRead {
 	return earlier.GapRead
 }
 
-func (m *memory) keep(row flow.GroupPartition, read snapshot.GapRead, nowMs int64) {
+func (m *gapMemory) keep(row flow.GroupPartition, read snapshot.GapRead, nowMs int64) {
 	if *m == nil {
-		*m = memory{}
+		*m = gapMemory{}
 	}
-	read.Holes = read.Holes[max(0, len(read.Holes)-maxRemembered):]
-	(*m)[logPairOf(row)] = remembered{read, row.SyncSummary().OrZero().Newest.Upstream, nowMs}
+	read.Holes = read.Holes[max(0, len(read.Holes)-maxRememberedHoles):]
+	(*m)[logPairOf(row)] = rememberedGaps{read, row.SyncSummary().OrZero().Newest.Upstream, nowMs}
 }
 
-func (m memory) forgetUnseen(nowMs int64) {
-	maps.DeleteFunc(m, func(_ logPair, r remembered) bool { return nowMs-r.seenAtMs > maxUnseen.Milliseconds() })
+func (m gapMemory) forgetUnseen(nowMs int64) {
+	maps.DeleteFunc(m, func(_ logPair, r rememberedGaps) bool { return nowMs-r.seenAtMs > maxUnseen.Milliseconds() })
 }

@@ -1,4 +1,4 @@
-package gaps_test
+package operations_test
 
 import (
 	"bytes"
@@ -9,8 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
-	"github.com/mm2doctor/mm2doctor/internal/collect/gaps"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/anonymous"
@@ -69,10 +72,10 @@ func TestReadSettlesWhatOffsetsLeaveOpen(t *testing.T) {
 			t.Parallel()
 			e := newEstate(t, c.settings)
 			c.history(e)
-			if got := findingsOnRecords(e.snapshot(&gaps.Reader{IsFetchForbidden: true})); got != c.unread || e.fetchesOfUsers.Load() != 0 {
+			if got := findingsOnRecords(e.snapshot(forbidden())); got != c.unread || e.fetchesOfUsers.Load() != 0 {
 				t.Errorf("forbidden: %q after %d fetches, want %q", got, e.fetchesOfUsers.Load(), c.unread)
 			}
-			live := e.snapshot(&gaps.Reader{})
+			live := e.snapshot(oneRun())
 			hashed, _, err := anonymous.Anonymize(live, manual.FindingPagesText())
 			var file bytes.Buffer
 			must(0, err)
@@ -91,7 +94,7 @@ func TestPlainEstateFetchesNothing(t *testing.T) {
 	e.create("prices", compacted)
 	e.replicate("orders", 500)
 	e.replicate("prices", 500)
-	if reads := e.snapshot(&gaps.Reader{}).Flows[0].GapReads; reads != nil || e.fetchesOfUsers.Load() != 0 {
+	if reads := e.snapshot(oneRun()).Flows[0].GapReads; reads != nil || e.fetchesOfUsers.Load() != 0 {
 		t.Errorf("%d fetches: %+v", e.fetchesOfUsers.Load(), reads)
 	}
 }
@@ -102,7 +105,7 @@ func TestProcessIsDeniedOnlyOnce(t *testing.T) {
 		e.createWithLoss(fmt.Sprint("orders-", n), 80)
 	}
 	e.deniesRead.Store(true)
-	reader := &gaps.Reader{IsRepeated: true}
+	reader := service()
 	e.snapshot(reader)
 	e.elapsed = 2 * time.Hour
 	snap := e.snapshot(reader)
@@ -115,7 +118,7 @@ func TestTieredStorageIsNotRead(t *testing.T) {
 	e := newEstate(t, readCommitted)
 	e.createWithLoss("orders", 80, "remote.storage.enable=true")
 	e.startLocalLogAt(300)
-	snap := e.snapshot(&gaps.Reader{})
+	snap := e.snapshot(oneRun())
 	if got := findingsOnRecords(snap); got != unsettled || e.fetchesOfUsers.Load() != 0 || snap.Flows[0].GapReads[0].Stop != snapshot.GapReadTiered {
 		t.Errorf("%q after %d fetches: %+v", got, e.fetchesOfUsers.Load(), snap.Flows[0].GapReads)
 	}
@@ -127,7 +130,7 @@ func TestBudgetGoesToTheLeastExplainedGapAndIsRenewedEachHour(t *testing.T) {
 	e.createWithLoss("small", 80)
 	e.create("large", compacted)
 	e.replicate("large", 1)
-	e.arriveWithoutSyncs("large", largeGap) // so only the whole range shows a loss
+	e.arriveWithoutSyncs("large", e.records("large", largeGap)) // so only the whole range shows a loss
 	e.recordBytes = recordBytes
 	e.drop("large", largeGap+1)
 	e.replicate("large", 1)
@@ -135,17 +138,17 @@ func TestBudgetGoesToTheLeastExplainedGapAndIsRenewedEachHour(t *testing.T) {
 	fetchedBytes := func(snap *snapshot.Snapshot) int64 {
 		return snap.Flows[0].GapReads[0].Holes[0].Counted.Len() * recordBytes
 	}
-	once := e.snapshot(&gaps.Reader{})
-	if got := findingsOnRecords(once); got != lost || fetchedBytes(once) > 4<<20 || once.Flows[0].GapReads[0].Stop != snapshot.GapReadOverLimit {
+	once := e.snapshot(oneRun())
+	if got := findingsOnRecords(once); got != lost || fetchedBytes(once) > 2<<20 || once.Flows[0].GapReads[0].Stop != snapshot.GapReadOverLimit {
 		t.Errorf("%q: %+v", got, once.Flows[0].GapReads)
 	}
-	service := &gaps.Reader{IsRepeated: true}
+	watch := service()
 	var inFirstHour int64
 	for range 8 {
-		inFirstHour = fetchedBytes(e.snapshot(service))
+		inFirstHour = fetchedBytes(e.snapshot(watch))
 	}
 	e.elapsed = time.Hour
-	if later := fetchedBytes(e.snapshot(service)); inFirstHour < 10<<20 || inFirstHour > 13<<20 || later < inFirstHour+3<<20 {
+	if later := fetchedBytes(e.snapshot(watch)); inFirstHour < 7<<20 || inFirstHour > 9<<20 || later < inFirstHour+1<<20 {
 		t.Errorf("%d bytes in the first hour, %d after the next snapshot", inFirstHour, later)
 	}
 }
@@ -153,17 +156,17 @@ func TestBudgetGoesToTheLeastExplainedGapAndIsRenewedEachHour(t *testing.T) {
 func TestServiceRemembersWhatItHasSettled(t *testing.T) {
 	e := newEstate(t, "")
 	e.createWithLoss("orders", 1000, "cleanup.policy=compact,delete")
-	service := &gaps.Reader{IsRepeated: true}
-	e.snapshot(service)
+	watch := service()
+	e.snapshot(watch)
 	e.fetchesOfUsers.Store(0)
 	for _, change := range []func(){func() { e.replicate("orders", 50) }, func() { e.deleteBefore(e.onSource, "orders", 1300) }, func() {}} {
 		change()
-		if got := findingsOnRecords(e.snapshot(service)); got != lost || e.fetchesOfUsers.Load() != 0 {
+		if got := findingsOnRecords(e.snapshot(watch)); got != lost || e.fetchesOfUsers.Load() != 0 {
 			t.Errorf("%q after %d more fetches", got, e.fetchesOfUsers.Load())
 		}
 	}
 	e.deleteBefore(e.onTarget, "a.orders", 310)
-	if got := findingsOnRecords(e.snapshot(service)); got != "" {
+	if got := findingsOnRecords(e.snapshot(watch)); got != "" {
 		t.Errorf("the target has deleted the records around the gap: %q", got)
 	}
 }
@@ -181,8 +184,60 @@ func TestOnlyUnexpiredRecordsMustStay(t *testing.T) {
 		want        string
 	}{{500, ""}, {501, "error target-keeps-less"}} {
 		e.deleteBefore(e.onTarget, "a.orders", c.targetStart)
-		if got := findingsOnRecords(e.snapshot(&gaps.Reader{})); got != c.want || e.fetchesOfUsers.Load() != 0 {
+		if got := findingsOnRecords(e.snapshot(oneRun())); got != c.want || e.fetchesOfUsers.Load() != 0 {
 			t.Errorf("the target starts at %d: %q after %d fetches, want %q", c.targetStart, got, e.fetchesOfUsers.Load(), c.want)
 		}
+	}
+}
+
+// Markers are in every partition, and far more than the sample can read. The loss is older than the newest holes.
+func TestLossAmongMarkersIsReadFirst(t *testing.T) {
+	e := newEstate(t, readCommitted)
+	e.recordBytes = 2 << 10
+	for n := range 6 {
+		topic := fmt.Sprint("orders-", n)
+		e.create(topic)
+		for transaction := range 12 {
+			if n == 4 && transaction == 2 {
+				e.drop(topic, 12)
+			}
+			e.transact(topic, 40, kgo.TryCommit, true)
+		}
+	}
+	snap := e.snapshot(oneRun())
+	report, _ := engine.Run(snap, engine.Options{})
+	gap := lists.FindOrZero(report.Findings, func(f finding.Finding) bool { return f.Code == codes.RecordsDropped })
+	if want := "Replication to b has lost at least 12 records"; gap.Title != want || gap.Subject.Topic != "orders-4" {
+		t.Errorf("%q in %q, want %q", gap.Title, gap.Subject.Topic, want)
+	}
+}
+
+// Together the gaps are larger than the sample, which has found the first.
+func TestLossInOnePartitionHasTheTopicCounted(t *testing.T) {
+	e := newEstate(t, "")
+	e.create("orders", compacted)
+	for range 6 {
+		e.recordBytes = 26
+		e.replicate("orders", 10)
+		e.recordBytes = 4 << 10
+		e.drop("orders", 200)
+	}
+	e.replicate("orders", 10)
+	report, _ := engine.Run(e.snapshot(oneRun()), engine.Options{})
+	gap := lists.FindOrZero(report.Findings, func(f finding.Finding) bool { return f.Code == codes.RecordsDropped })
+	if want := "Replication to b has lost 1,200 records"; gap.Title != want {
+		t.Errorf("%q, want %q", gap.Title, want)
+	}
+}
+
+func TestGapOutlastsItsOffsetSyncsInLogsThatBeginAlike(t *testing.T) {
+	e := newEstate(t, readCommitted)
+	e.create("orders")
+	e.replicateWithoutSyncs("orders", 700)
+	e.drop("orders", 500)
+	e.replicateWithoutSyncs("orders", 200)
+	e.replicate("orders", 100)
+	if got := findingsOnRecords(e.snapshot(oneRun())); got != lost {
+		t.Errorf("%q, want %q", got, lost)
 	}
 }

@@ -1,4 +1,4 @@
-package gaps_test
+package operations_test
 
 import (
 	"crypto/rand"
@@ -18,24 +18,21 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/formatters"
-	"github.com/mm2doctor/mm2doctor/internal/collect/gaps"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
-const syncsTopic = "mm2-offset-syncs.b.internal"
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
+const (
+	syncsTopic       = "mm2-offset-syncs.b.internal"
+	checkpointsTopic = "a.checkpoints.internal"
+)
 
 // estate is a flow for records from a to b, in which the test does MirrorMaker 2's work. Each topic has one partition.
 type estate struct {
@@ -50,12 +47,13 @@ type estate struct {
 	recordAge      time.Duration
 	elapsed        time.Duration
 	fetchesOfUsers atomic.Int64
+	lowestFetched  atomic.Int64 // offset, of those fetches
 	deniesRead     atomic.Bool
 }
 
 func newEstate(t *testing.T, settings string) *estate {
 	source := fakekafka.Start(t, kfake.ClusterID("a"), kfake.NumBrokers(1), kfake.SeedTopics(1, syncsTopic))
-	target := fakekafka.Start(t, kfake.ClusterID("b"), kfake.NumBrokers(1))
+	target := fakekafka.Start(t, kfake.ClusterID("b"), kfake.NumBrokers(1), kfake.SeedTopics(1, checkpointsTopic))
 	e := &estate{t: t, source: source, ends: map[string]*formatters.OffsetSyncRecord{}, recordBytes: 26}
 	e.onSource = fakekafka.Client(t, source.ListenAddrs(), kgo.ProducerBatchMaxBytes(16<<10))
 	e.onTarget = fakekafka.Client(t, target.ListenAddrs())
@@ -73,7 +71,9 @@ func (e *estate) watchFetch(r kmsg.Request) (kmsg.Response, error, bool) {
 	}
 	response := request.ResponseKind().(*kmsg.FetchResponse)
 	for _, topic := range request.Topics {
-		e.fetchesOfUsers.Add(1)
+		if offset := topic.Partitions[0].FetchOffset; e.fetchesOfUsers.Add(1) == 1 || offset < e.lowestFetched.Load() {
+			e.lowestFetched.Store(offset)
+		}
 		denied := kmsg.FetchResponseTopicPartition{ErrorCode: int16(kafka.TopicAuthorizationFailed)}
 		response.Topics = append(response.Topics, kmsg.FetchResponseTopic{Topic: topic.Topic, Partitions: []kmsg.FetchResponseTopicPartition{denied}})
 	}
@@ -105,30 +105,52 @@ func (e *estate) records(topic string, n int) (records []*kgo.Record) {
 }
 
 // drop produces records that never reach the target.
-func (e *estate) drop(topic string, n int) {
-	fakekafka.Produce(e.t, e.onSource, e.records(topic, n)...)
-	e.ends[topic].Upstream += int64(n)
+func (e *estate) drop(topic string, n int) { e.produce(topic, e.records(topic, n)) }
+
+func (e *estate) produce(topic string, records []*kgo.Record) {
+	fakekafka.Produce(e.t, e.onSource, records...)
+	e.ends[topic].Upstream += int64(len(records))
 }
 
 // replicate produces records to both clusters, with an offset sync for the first and the last.
 func (e *estate) replicate(topic string, n int) {
-	e.arrive(topic, n)
-	e.drop(topic, n)
+	records := e.records(topic, n)
+	e.arrive(topic, records)
+	e.produce(topic, records)
 }
 
-func (e *estate) arrive(topic string, n int) {
+// replicateWithoutSyncs is replicate, after compaction has removed the offset syncs.
+func (e *estate) replicateWithoutSyncs(topic string, n int) {
+	records := e.records(topic, n)
+	e.arriveWithoutSyncs(topic, records)
+	e.produce(topic, records)
+}
+
+func (e *estate) arrive(topic string, records []*kgo.Record) {
+	n := len(records)
 	first := *e.ends[topic]
 	last := formatters.OffsetSyncRecord{Topic: topic, Upstream: first.Upstream + int64(n-1), Downstream: first.Downstream + int64(n-1)}
-	e.arriveWithoutSyncs(topic, n)
+	e.arriveWithoutSyncs(topic, records)
 	for _, sync := range []formatters.OffsetSyncRecord{first, last} {
 		key, value, _ := formatters.EncodeOffsetSync(sync)
 		fakekafka.Produce(e.t, e.onSource, &kgo.Record{Topic: syncsTopic, Key: key, Value: value})
 	}
 }
 
-func (e *estate) arriveWithoutSyncs(topic string, n int) {
-	fakekafka.Produce(e.t, e.onTarget, e.records("a."+topic, n)...)
-	e.ends[topic].Downstream += int64(n)
+func (e *estate) arriveWithoutSyncs(topic string, records []*kgo.Record) {
+	replicaOf := func(r *kgo.Record) *kgo.Record {
+		return &kgo.Record{Topic: "a." + topic, Key: r.Key, Value: r.Value, Timestamp: r.Timestamp}
+	}
+	fakekafka.Produce(e.t, e.onTarget, lists.Map(records, replicaOf)...)
+	e.ends[topic].Downstream += int64(len(records))
+}
+
+// syncGroup commits an offset on the source, and its checkpoint on the target.
+func (e *estate) syncGroup(group, topic string, onSource, onTarget int64) {
+	fakekafka.Commit(e.t, kadm.NewClient(e.onSource), group, fakekafka.Offset(topic, 0, onSource))
+	key, value, _ := formatters.EncodeCheckpoint(formatters.CheckpointRecord{Group: group, Topic: "a." + topic, Upstream: onSource, Downstream: onTarget})
+	fakekafka.Produce(e.t, e.onTarget, &kgo.Record{Topic: checkpointsTopic, Key: key, Value: value})
+	fakekafka.Commit(e.t, kadm.NewClient(e.onTarget), group, fakekafka.Offset("a."+topic, 0, onTarget))
 }
 
 // startLocalLogAt makes the source say that the records below an offset are only in tiered storage.
@@ -148,12 +170,13 @@ func (e *estate) startLocalLogAt(offset int64) {
 
 // transact produces one transaction, whose records arrive if isReplicated is set.
 func (e *estate) transact(topic string, n int, end kgo.TransactionEndTry, isReplicated bool) {
+	records := e.records(topic, n)
 	if isReplicated {
-		e.arrive(topic, n)
+		e.arrive(topic, records)
 	}
 	producer := fakekafka.Client(e.t, e.source.ListenAddrs(), kgo.TransactionalID(rand.Text()))
 	must(0, producer.BeginTransaction())
-	fakekafka.Produce(e.t, producer, e.records(topic, n)...)
+	fakekafka.Produce(e.t, producer, records...)
 	must(0, producer.EndTransaction(e.t.Context(), end))
 	e.ends[topic].Upstream += int64(n + 1)
 }
@@ -164,17 +187,19 @@ func (e *estate) deleteBefore(on *kgo.Client, topic string, offset int64) {
 	must(kadm.NewClient(on).DeleteRecords(e.t.Context(), offsets))
 }
 
-func (e *estate) snapshot(reader *gaps.Reader) *snapshot.Snapshot {
+func (e *estate) snapshot(reader *operations.DoubtReader) *snapshot.Snapshot {
 	if e.session == nil {
 		path := filepath.Join(e.t.TempDir(), "mm2.properties")
 		must(0, os.WriteFile(path, []byte(e.configuration), 0o600))
-		e.session = must(session.Open(e.t.Context(), session.Config{Options: input.Options{Files: []string{path}}, Timeout: time.Minute}))
+		e.session = must(session.Open(e.t.Context(), session.Config{Options: input.Options{Files: []string{path}, MM2Version: "4.1.1"}, Timeout: time.Minute}))
 		e.session.Request.AllReplicatedTopics = true
 		e.t.Cleanup(e.session.Close)
 	}
 	snap := must(e.session.TakeSnapshot(e.t.Context()))
 	snap.TakenAt += e.elapsed.Milliseconds()
-	reader.AddTo(e.t.Context(), e.session.Request.Clusters, snap)
+	reader.CountGaps(e.t.Context(), e.session, snap)
+	report, _ := engine.Run(snap, engine.Options{})
+	must(0, reader.CompareOffsets(e.t.Context(), e.session, snap, report.Doubts))
 	return snap
 }
 
@@ -189,4 +214,17 @@ func findingsOnRecords(snap *snapshot.Snapshot) string {
 		}
 	}
 	return strings.Join(found, ", ")
+}
+
+// oneRun, service and forbidden return the readers of diagnose, of watch and of --records=false.
+func oneRun() *operations.DoubtReader {
+	return &operations.DoubtReader{Comparer: &operations.RecordComparer{}}
+}
+
+func service() *operations.DoubtReader {
+	return &operations.DoubtReader{Comparer: &operations.RecordComparer{IsRepeated: true}}
+}
+
+func forbidden() *operations.DoubtReader {
+	return &operations.DoubtReader{Comparer: &operations.RecordComparer{}, IsForbidden: true}
 }

@@ -18,7 +18,7 @@ func TestOnlyAnExplicitFalseForbidsTheFetchAtGaps(t *testing.T) {
 			t.Fatal(err)
 		}
 		isRepeated := slices.Contains(o.repeatArgs(), "--records=false")
-		if o.forbidsRecords() != c.isForbidden || isRepeated != c.isForbidden || o.gapSettler() == nil {
+		if o.forbidsRecords() != c.isForbidden || isRepeated != c.isForbidden || o.DiagnoseOptions(0).SettleDoubts == nil {
 			t.Errorf("%q: forbidden %v, in the command that verifies %v", c.args, o.forbidsRecords(), isRepeated)
 		}
 	}

@@ -1,0 +1,39 @@
+package accuracy
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
+)
+
+// recordsMaybeRead is a target offset above records that only the target has, in a group that has run there.
+type recordsMaybeRead struct{ unconsumedBelowOffset }
+
+func (p recordsMaybeRead) Finding() *finding.Finding {
+	fd, target := p.unconsumedBelowOffset.Finding(), p.row.Flow.Target
+	fd.Title, fd.Severity, fd.Kind = "The target offset may skip records that only "+target+" has", finding.Warning, "maybe read on the target"
+	fd.Cause += fmt.Sprintf(". The group has run on %s, and nothing shows whether it has read them there", target)
+	fd.Consequence = fmt.Sprintf("If it has not, a consumer that fails over skips %s.", p.obstacle.Skipped.WithNoun("record"))
+	return fd
+}
+
+func (p recordsMaybeRead) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
+	entries := lists.Map(sorted.Set(lists.Map(m.GroupPartitions(), func(row flow.GroupPartition) string { return row.Group })),
+		func(group string) finding.IgnoreEntry {
+			return finding.IgnoreEntry{Rule: codes.WouldSkipRecords.String(), Flow: f.Name(), Group: group, Topic: p.row.Topic, Reason: "read-there"}
+		})
+	accept := fmt.Sprintf("Has the group read these records on %s? If so, add to .mm2doctor.yaml: %s.", f.Target, finding.IgnoreLine(entries...))
+	rewinds := p.unconsumedBelowOffset.Fixes(m)
+	for i := range rewinds {
+		rewinds[i].If = gate.Condition{Kind: gate.RecordsUnreadThere, Cluster: f.Target}
+	}
+	return append(repair.KafkaFix(accept, 0), rewinds...)
+}

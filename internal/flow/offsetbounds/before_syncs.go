@@ -1,0 +1,44 @@
+package offsetbounds
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// Kafka compacts the offset-syncs topic, so a group that is stopped or slow ends up below the oldest offset sync. Its checkpoint
+// still bounds where its records lie on the target. With the checkpoint 650 -> 607 and the oldest sync 1402 -> 902, 752 source
+// offsets have become at most 295. Such a bound can show a loss, but never that there is none.
+
+// rangeBeforeSyncs returns the source offsets between a group's next record and the oldest offset sync, with the most target
+// offsets that their replicas can have. exists is false if the group is not below that sync.
+func rangeBeforeSyncs(row flow.GroupPartition, from int64) (_ loss.Hole, exists bool) {
+	syncs := row.SyncSummary().OrZero()
+	if syncs == nil || from >= syncs.Oldest.Upstream || row.Flow.Model.IsFromPaste() || row.Flow.MayHaveSyncsOfOldTopic(row.Topic) {
+		return loss.Hole{}, false
+	}
+	start, oldest := proof.OffsetPair{Source: from}, proof.OffsetPair{Source: syncs.Oldest.Upstream, Target: syncs.Oldest.Downstream}
+	c, trust := checkpointFor(row, from)
+	// A checkpoint above the oldest sync, or above an offset that somebody has set, may be of an earlier target topic.
+	isOfThisLog := c.Downstream <= min(oldest.Target, row.TargetOffset().ValueOr(oldest.Target))
+	if trust == checkpoint.LowerBound && isOfThisLog {
+		start.Target = c.Downstream
+	}
+	return loss.Between(start, oldest), true
+}
+
+// droppedBeforeSyncs counts the records that the group's checkpoint shows to be missing. Without a checkpoint, HolesOf has them.
+func droppedBeforeSyncs(row flow.GroupPartition, from int64) loss.Count {
+	before, exists := rangeBeforeSyncs(row, from)
+	if !exists || before.Target.Start == 0 {
+		return loss.Count{}
+	}
+	syncs := row.SyncSummary().OrZero()
+	mayBeReplicatedAgain := syncs.Rewinds > 1 || syncs.LastRewind != nil && syncs.LastRewind.After.Upstream < before.Source.End
+	least := before.MissingFrom(from, row.HoleExcuse()).Min
+	if least == 0 || mayBeReplicatedAgain {
+		return loss.Count{}
+	}
+	return loss.Count{Min: least, Max: before.Source.Len()}
+}
