@@ -17,9 +17,26 @@ var (
 	estates   = flag.Uint64("estates", 0, "how many estates TestMeasure plays")
 	firstSeed = flag.Uint64("first", 1, "the seed of the first of them")
 	shown     = flag.Uint("show", 3, "how many kinds of failure TestMeasure shrinks and prints")
+	mixNumber = flag.Int("mix", 1, "the mix of estates that TestMeasure plays: 1, or 2 for those with a past")
+	withLaws  = flag.Bool("laws", false, "whether TestMeasure also compares plain diagnose with diagnose --records")
 )
 
 const mostEstates = 100_000
+
+// mixes draw the scenario of a seed.
+var mixes = map[int]func(seed uint64) *flows.Scenario{1: flows.Draw, 2: flows.DrawWithPast}
+
+// measure says which estates are played, and how.
+type measure struct {
+	mix            int
+	first, estates uint64
+	looking
+	followsFixes bool
+}
+
+func wholeMeasure(mix int, first, estates uint64) measure {
+	return measure{mix: mix, first: first, estates: estates, looking: looking{isWanted: everyLook}, followsFixes: true}
+}
 
 func TestMain(m *testing.M) {
 	pace.Configure()
@@ -35,16 +52,25 @@ func TestMeasure(t *testing.T) {
 	if *estates > mostEstates {
 		t.Fatalf("-estates is at most %d, since all results stay in memory", mostEstates)
 	}
-	results := playAll(t, *firstSeed, *estates)
+	if mixes[*mixNumber] == nil {
+		t.Fatal("-mix is 1 or 2")
+	}
+	m := wholeMeasure(*mixNumber, *firstSeed, *estates)
+	m.checksLaws = *withLaws
+	results := m.playAll(t)
 	kinds := failuresByKind(results)
 	fmt.Printf("%s\n%s", scoreOf(results), listKinds(kinds))
+	if *withLaws {
+		fmt.Printf("\n%s", breachesOf(results))
+	}
 	for _, kind := range kinds[:min(*shown, uint(len(kinds)))] {
 		fmt.Printf("\n=== %s", kind[0].shrunk(t))
 	}
 }
 
-func playAll(t *testing.T, first, n uint64) []result {
+func (m measure) playAll(t *testing.T) []result {
 	t.Helper()
+	first, n := m.first, m.estates
 	results, dir := make([]result, n), t.TempDir()
 	var players errgroup.Group
 	players.SetLimit(2 * runtime.GOMAXPROCS(0))
@@ -55,7 +81,7 @@ func playAll(t *testing.T, first, n uint64) []result {
 		players.Go(func() error {
 			own, err := os.MkdirTemp(dir, "")
 			if err == nil {
-				results[i], err = play(flows.Draw(first+i), own, everyLook, true)
+				results[i], err = m.play(mixes[m.mix](first+i), own, m.followsFixes)
 			}
 			if err != nil {
 				return fmt.Errorf("seed %d: %w", first+i, err)
@@ -69,13 +95,23 @@ func playAll(t *testing.T, first, n uint64) []result {
 	return results
 }
 
+// looking says at which views and moments an estate is diagnosed.
+type looking struct {
+	isWanted   func(view, moment) bool
+	checksLaws bool
+}
+
 func everyLook(view, moment) bool { return true }
 
+func play(s *flows.Scenario, dir string, isWanted func(view, moment) bool, followsFixes bool) (result, error) {
+	return looking{isWanted: isWanted}.play(s, dir, followsFixes)
+}
+
 // play plays a scenario once with its cure for the wanted looks, and once more to follow its fixes.
-func play(s *flows.Scenario, dir string, isWanted func(view, moment) bool, followsFixes bool) (r result, err error) {
+func (how looking) play(s *flows.Scenario, dir string, followsFixes bool) (r result, err error) {
 	outcome := s.Outcome()
 	r.scenario = s
-	r.looks, err = observe(s, outcome, dir, isWanted)
+	r.looks, err = observe(s, outcome, dir, how)
 	if begin, needsFix := healingStart(s, outcome); err == nil && followsFixes && needsFix {
 		r.healing, err = heal(s, begin, dir)
 	}

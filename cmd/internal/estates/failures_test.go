@@ -25,7 +25,7 @@ func (r result) failures() (all []failure) {
 	for i, l := range r.looks {
 		isNew := !slices.ContainsFunc(all, func(f failure) bool { return f.kind == l.kind() })
 		if l.grade > deciding && isNew {
-			evidence := fmt.Sprintf("%s, %s: %s: %s\n\ntruth:\n%s\n\nscreen:\n%s", l.view, l.moment, l.grade, l.why, l.truth, l.screen)
+			evidence := fmt.Sprintf("%s, %s: %s: %s\n\ntruth:\n%s\n\nscreen:\n%s", l.view, l.moment.in(r.scenario), l.grade, l.why, l.truth, l.screen)
 			all = append(all, failure{l.kind(), l.grade, r.scenario, &r.looks[i], evidence})
 		}
 	}

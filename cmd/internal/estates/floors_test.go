@@ -28,7 +28,7 @@ func TestScoreHasNotFallen(t *testing.T) {
 		t.Skip("it takes minutes under the race detector")
 	}
 	n := pace.Size[uint64](24, 200)
-	s := scoreOf(playAll(t, 1, n))
+	s := scoreOf(wholeMeasure(1, 1, n).playAll(t))
 	got, best := s.totals(), bestTotals[n]
 	hasLess := got.right < best.right || got.rightOrDeciding < best.rightOrDeciding || got.healed < best.healed-healingLeeway
 	hasMore := got.falseExit0 > best.falseExit0 || got.falseAlarm > best.falseAlarm || got.newSkips > best.newSkips+healingLeeway

@@ -37,10 +37,11 @@ const (
 // healingStart returns the first look after a Round at which every cause that harms a group must show. It reports whether there is such
 // a look, and a cause does more to a group then than to give it duplicates.
 func healingStart(s *flows.Scenario, o *flows.Outcome) (moment time.Duration, needsFix bool) {
-	for look, delay := range flows.LookDelays {
-		areAllDue, isGrave := delay >= flows.Round, false
+	for look := range flows.LookDelays {
+		delay := s.LookDelay(look)
+		areAllDue, isGrave := delay >= flows.Round+s.Slack(), false
 		for i, p := range s.Plantings {
-			c := presentCause{victims: o.Victims[i][look], age: delay, dueAfter: p.DueAfter(true)}
+			c := presentCause{victims: o.Victims[i][look], age: delay, dueAfter: s.DueAfter(p.Cause, true)}
 			areAllDue = areAllDue && (c.isDue() || len(c.victims) == 0)
 			isGrave = isGrave || len(c.victims.Of(^flows.Repeats)) > 0
 		}

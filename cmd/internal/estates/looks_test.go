@@ -22,11 +22,16 @@ func (v view) String() string {
 	return string(v.input)
 }
 
-// moment is when it is diagnosed.
+// moment is when it is diagnosed. Its delay is one of flows.LookDelays, in place of which an estate may have its own.
 type moment struct {
 	isAfterCure bool
 	delay       time.Duration
 }
+
+func (m moment) look() int { return slices.Index(flows.LookDelays, m.delay) }
+
+// in returns the moment with the estate's own delay, which is only for printing.
+func (m moment) in(s *flows.Scenario) moment { return moment{m.isAfterCure, s.LookDelay(m.look())} }
 
 func (m moment) String() string {
 	if m.isAfterCure {
@@ -40,6 +45,9 @@ type look struct {
 	view
 	moment
 	mark
+	breach breach
+	// hasUnseenHarm means that only records which cannot be read would show a harm, and passesUnseen that the exit code is 0 beside it.
+	hasUnseenHarm, passesUnseen bool
 	// truth and screen are kept only for a failure.
 	truth  string
 	screen string
@@ -47,27 +55,28 @@ type look struct {
 
 // observer looks at one estate.
 type observer struct {
-	scenario *flows.Scenario
-	outcome  *flows.Outcome
-	site     *flows.Site
-	group    string // for --group
+	scenario   *flows.Scenario
+	outcome    *flows.Outcome
+	site       *flows.Site
+	group      string // for --group
+	checksLaws bool
 	// fates are those at fatesAt, since most looks take no simulated time.
 	fates   flows.Fates
 	fatesAt time.Duration
 }
 
 // observe plays a scenario with its cure, and grades the screens of the wanted views and moments.
-func observe(s *flows.Scenario, outcome *flows.Outcome, dir string, isWanted func(view, moment) bool) (looks []look, err error) {
+func observe(s *flows.Scenario, outcome *flows.Outcome, dir string, how looking) (looks []look, err error) {
 	site, err := serve(s, dir)
 	if err != nil {
 		return nil, err
 	}
-	o := &observer{scenario: s, outcome: outcome, site: site}
+	o := &observer{scenario: s, outcome: outcome, site: site, checksLaws: how.checksLaws}
 	o.group = o.chooseGroup()
 	site.With(func(e *flows.Estate) { e.At(s.CuredAt(), s.Cure) })
 	for _, m := range allMoments {
 		for _, v := range viewsOf(s, m) {
-			if !isWanted(v, m) {
+			if !how.isWanted(v, m) {
 				continue
 			}
 			l, err := o.look(v, m)
@@ -137,7 +146,7 @@ func (o *observer) look(v view, m moment) (look, error) {
 	if m.isAfterCure {
 		from = o.scenario.CuredAt()
 	}
-	o.site.RunUntil(from + m.delay)
+	o.site.RunUntil(from + o.scenario.LookDelay(m.look()))
 	args, err := o.site.Arguments(v.input)
 	if err != nil {
 		return look{}, err
@@ -151,7 +160,13 @@ func (o *observer) look(v view, m moment) (look, error) {
 	if v.isForGroup {
 		t.narrowTo(o.group)
 	}
-	l := look{view: v, moment: m, mark: t.grade(s)}
+	if o.scenario.HidesRecords {
+		t.hideUnseen()
+	}
+	l := look{view: v, moment: m, mark: t.grade(s), hasUnseenHarm: len(t.unseen) > 0, passesUnseen: len(t.unseen) > 0 && s.exitCode == 0}
+	if o.checksLaws && !v.isForGroup {
+		l.breach = breachOf(o.scenario, s, func() screen { return diagnose(o.site, append(args, "--records")) })
+	}
 	if l.grade > deciding {
 		l.truth, l.screen = t.String(), s.text
 	}
@@ -159,22 +174,22 @@ func (o *observer) look(v view, m moment) (look, error) {
 }
 
 func (o *observer) truthAt(v view, m moment) truth {
-	t := truth{seesWorker: o.scenario.SeesWorker(v.input), hasOldBugs: o.scenario.Release == "3.6.2",
-		isAfterCure: m.isAfterCure, sinceCure: m.delay}
+	t := truth{seesWorker: o.scenario.SeesWorker(v.input), hasOldBugs: o.scenario.Release == "3.6.2", hasCrashed: o.scenario.HasCrashed(),
+		isAfterCure: m.isAfterCure, sinceCure: o.scenario.LookDelay(m.look()), slack: o.scenario.Slack()}
 	o.site.With(func(e *flows.Estate) {
 		if o.fatesAt != e.Elapsed() {
 			o.fates, o.fatesAt = e.Fates(), e.Elapsed()
 		}
 		t.fates, t.isStarting = maps.Clone(o.fates), e.IsStarting()
 	})
-	at := slices.Index(flows.LookDelays, m.delay)
+	at := m.look()
 	if t.unavoidable = maps.Clone(o.outcome.ByDesign[at]); m.isAfterCure {
 		t.unavoidable = maps.Clone(o.outcome.AfterCure)
 	}
 	for i, p := range o.scenario.Plantings {
 		c := presentCause{Cause: p.Cause, victims: flows.Victims{}, harmsLater: flows.Victims{}}
 		if !m.isAfterCure {
-			c.age, c.dueAfter = o.scenario.LookAt(at)-p.At, p.DueAfter(t.seesWorker)
+			c.age, c.dueAfter = o.scenario.LookAt(at)-p.At, o.scenario.DueAfter(p.Cause, t.seesWorker)
 			maps.Copy(c.victims, o.outcome.Victims[i][at])
 			for _, victims := range o.outcome.Victims[i][at:] {
 				maps.Copy(c.harmsLater, victims)

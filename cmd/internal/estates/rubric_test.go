@@ -48,12 +48,16 @@ type truth struct {
 	fates flows.Fates
 	// unavoidable has the harm that no cause explains: MirrorMaker 2's own, or what a cure has left.
 	unavoidable flows.Victims
-	seesWorker  bool
-	isStarting  bool
-	hasOldBugs  bool // the release has KAFKA-15905, which any restart sets off
+	// unseen has the harm that only unreadable records would show. It is not in fates, nor among the victims.
+	unseen     flows.Victims
+	seesWorker bool
+	isStarting bool
+	hasOldBugs bool // the release has KAFKA-15905, which any restart sets off
+	hasCrashed bool // in its past, which has rewound the offset syncs
 	// isAfterCure means that causes has the cured ones, without victims. Their traces may remain.
 	isAfterCure bool
 	sinceCure   time.Duration
+	slack       time.Duration // of the scenario
 }
 
 // presentCause is a planted cause at the moment of a look.
@@ -85,6 +89,9 @@ func (t truth) String() string {
 	}
 	if len(t.unavoidable) > 0 {
 		lines = append(lines, "harmed without a cause, or only for a moment: "+t.unavoidable.String())
+	}
+	if len(t.unseen) > 0 {
+		lines = append(lines, "only unreadable records would show: "+t.unseen.String())
 	}
 	return strings.Join(append(lines, "a failover now would cost records or an offset for "+t.suffering(flows.Loses).String()), "\n")
 }
@@ -154,7 +161,7 @@ func (t truth) gradeWaiting(s screen) mark {
 }
 
 func (t truth) gradeHealthy(s screen) mark {
-	isCureUnderWay := t.isAfterCure && t.sinceCure < flows.Round+time.Minute // a restart takes its time too
+	isCureUnderWay := t.isAfterCure && t.sinceCure < flows.Round+t.slack+time.Minute // a restart takes its time too
 	if mayWait := s.isPending() && isCureUnderWay; s.exitCode != 0 && !mayWait {
 		return markf(falseAlarm, "exit code %d%s", s.exitCode, listCodes(t.alarmsBeyondDesign(s)))
 	}
@@ -181,7 +188,7 @@ func (t truth) gradeFault(s screen, required []presentCause) mark {
 	result := mark{grade: right}
 	var hidden []*flows.Cause
 	for _, c := range required {
-		switch isHidden := !t.seesWorker && c.Trace != flows.InOffsets; {
+		switch isHidden := !t.seesWorker && c.Trace != flows.InOffsets && c.Trace != flows.InLag; {
 		case s.names(c.Cause) && s.hasFixFor(c.Cause):
 		case isHidden && s.asksForWorker():
 			result.grade, hidden = deciding, append(hidden, c.Cause)
@@ -213,6 +220,8 @@ func (t truth) isOfDesign(code finding.Code, f flows.Fate) bool {
 	switch code {
 	case codes.OffsetBeforeOldestSync, codes.TooManyDuplicates:
 		return f.IsCoarse || f.Harm&flows.LacksOffset != 0
+	case codes.OffsetSyncRewound:
+		return t.hasCrashed && (f.IsCoarse || f.Harm&flows.LacksOffset != 0)
 	case codes.KnownBug:
 		return t.hasOldBugs
 	}

@@ -64,10 +64,15 @@ type score struct {
 	byView   map[view]*tally
 	byCount  map[countAndInput]*tally
 	byCause  map[causeAndInput]*tally
+	byAccess map[accessAndInput]*tally
 	byMoment map[moment]*lookTally
 	looks    lookTally
 	// rounds, proseFixes, takenBack, newSkips and notModelled are the sums of all healings.
 	rounds, proseFixes, takenBack, newSkips, notModelled int
+	// withUnseenHarm counts the estates with a harm that only unreadable records show, and passedUnseen has those with exit code 0 beside it.
+	withUnseenHarm int
+	passedUnseen   []uint64
+	hasDrawnLooks  bool
 }
 
 // inputKind puts the file and the Connect URL together, since an estate has only one of them.
@@ -99,7 +104,7 @@ func entry[K comparable, V any](m map[K]*V, key K) *V {
 
 func scoreOf(results []result) *score {
 	s := &score{estates: len(results), byView: map[view]*tally{}, byCount: map[countAndInput]*tally{}, byCause: map[causeAndInput]*tally{},
-		byMoment: map[moment]*lookTally{}}
+		byAccess: map[accessAndInput]*tally{}, byMoment: map[moment]*lookTally{}}
 	for _, r := range results {
 		byView := map[view][]look{}
 		for _, l := range r.looks {
@@ -111,6 +116,11 @@ func scoreOf(results []result) *score {
 		}
 		for v, looks := range byView {
 			s.addView(r, v, looks)
+		}
+		s.hasDrawnLooks = r.scenario.LookDelays != nil
+		count(&s.withUnseenHarm, slices.ContainsFunc(r.looks, func(l look) bool { return l.hasUnseenHarm }))
+		if slices.ContainsFunc(r.looks, func(l look) bool { return l.passesUnseen }) {
+			s.passedUnseen = append(s.passedUnseen, r.scenario.Seed)
 		}
 		if h := r.healing; h != nil {
 			s.rounds, s.proseFixes = s.rounds+h.rounds, s.proseFixes+h.proseFixes
@@ -132,6 +142,7 @@ func (s *score) addView(r result, v view, looks []look) {
 		return
 	}
 	entry(s.byCount, countAndInput{len(r.scenario.Plantings), kind}).add(looks, h)
+	entry(s.byAccess, accessAndInput{accessTo(r.scenario), kind}).add(looks, h)
 	for _, p := range r.scenario.Plantings {
 		entry(s.byCause, causeAndInput{p.Name, kind}).add(looks, h)
 	}
@@ -152,10 +163,11 @@ func (t *tally) String() string {
 	return fmt.Sprintf("%d\t%s\t%s\t%d\t%d\t%s", t.scored, share(t.right, t.scored), share(t.deciding, t.scored), t.falseExit0, t.falseAlarm, healed)
 }
 
+const columns = "\testates\tright\tdeciding\tfalse exit 0\tfalse alarm\thealed\n"
+
 func (s *score) String() string {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	const columns = "\testates\tright\tdeciding\tfalse exit 0\tfalse alarm\thealed\n"
 	fmt.Fprintf(w, "%d estates\n\nview\t"+columns[1:], s.estates)
 	for _, v := range slices.SortedFunc(maps.Keys(s.byView), func(a, b view) int { return cmp.Compare(a.String(), b.String()) }) {
 		fmt.Fprintf(w, "%s\t%s\n", v, s.byView[v])
@@ -166,8 +178,9 @@ func (s *score) String() string {
 			fmt.Fprintf(w, "%d\t%s\t%s\n", causes, kind, entry(s.byCount, countAndInput{causes, kind}))
 		}
 	}
+	s.writeByAccess(w)
 	fmt.Fprint(w, "\ncause, alone or with others\tinput"+columns)
-	for _, c := range flows.Causes {
+	for _, c := range slices.Concat(flows.Causes, flows.SecondMixCauses) {
 		if s.byCause[causeAndInput{c.Name, ownInput}] == nil { // no estate has drawn it
 			continue
 		}
@@ -176,13 +189,21 @@ func (s *score) String() string {
 	}
 	fmt.Fprint(w, "\nscreens, by look\tunscored\tright\tdeciding\twrong\tfalse exit 0\tfalse alarm\n")
 	for _, m := range allMoments {
-		fmt.Fprintf(w, "%s\t%s\n", m, entry(s.byMoment, m))
+		fmt.Fprintf(w, "%s\t%s\n", s.label(m), entry(s.byMoment, m))
 	}
 	fmt.Fprintf(w, "all\t%s\n\n", &s.looks)
 	fmt.Fprintf(w, "Following the fixes in %d estates: %d rounds, %d new skips, %d steps taken back, %d fixes that are only prose, "+
 		"%d estates with a step that the simulation cannot follow.\n", s.all.followed, s.rounds, s.newSkips, s.takenBack, s.proseFixes, s.notModelled)
 	w.Flush()
 	return text.String()
+}
+
+func (s *score) label(m moment) string {
+	if !s.hasDrawnLooks {
+		return m.String()
+	}
+	bounds := flows.LookRanges[m.look()]
+	return fmt.Sprint(bounds[0], " to ", moment{m.isAfterCure, bounds[1]})
 }
 
 func (t *lookTally) String() string {
