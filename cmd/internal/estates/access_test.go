@@ -5,6 +5,8 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"testing"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 )
@@ -58,4 +60,39 @@ func (s *score) writeByAccess(w io.Writer) {
 	}
 	fmt.Fprintf(w, "\nIn %d estates, only unreadable records would show a harm. Of those, %d have exit code 0 beside it, which is not counted as false: %v\n",
 		s.withUnseenHarm, len(s.passedUnseen), s.passedUnseen)
+}
+
+func TestHarmThatOnlyUnreadableRecordsShowIsNoFalseExitCode0(t *testing.T) {
+	const dropped = "records are dropped among transactions"
+	for unseen, want := range map[flows.Harm]grade{0: falseExit0, flows.Skips: falseExit0, flows.Misses: unscored} {
+		truth := truthOf(dropped, flows.Misses, time.Minute, true)
+		truth.causes[0].harmsLater, truth.unavoidable = flows.Victims{"billing": flows.Misses}, flows.Victims{}
+		truth.fates["billing"] = flows.Fate{Harm: flows.Misses, Unseen: unseen}
+		truth.hideUnseen()
+		if got := truth.grade(screenOf(0, "HEALTHY", nil)); got.grade != want {
+			t.Errorf("with %q unseen: %s (%s), want %s", unseen, got.grade, got.why, want)
+		}
+	}
+}
+
+// The denial is to mm2doctor's own login, and says nothing about MirrorMaker 2.
+func TestUnreadableRecordsAreNoFault(t *testing.T) {
+	s := flows.DrawWith(nil, 1)
+	s.Release, s.HidesRecords = "3.9.1", true
+	s.Apps = []flows.App{{Group: "booking", Kind: flows.Running, Topics: []string{"orders"}}}
+	site, err := serve(s, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer site.Close()
+	args, err := site.Arguments(s.OwnInput())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := diagnose(site, args); got.exitCode != 0 || len(got.alarms()) > 0 {
+		t.Errorf("want exit code 0 without a warning:\n%s", got.text)
+	}
+	if got := diagnose(site, append(args, "--records", "-v")); !shows(got.text, "TOPIC_AUTHORIZATION_FAILED") {
+		t.Errorf("want the denial:\n%s", got.text)
+	}
 }

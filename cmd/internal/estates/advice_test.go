@@ -165,17 +165,31 @@ func createConnector(e *flows.Estate, properties finding.NamedValues) {
 		maps.Copy(s, given)
 	}, connector)
 	e.SetState(connector, flows.Active)
+	if e.Scenario.OnConnect { // one that ran with another class is replaced
+		e.Configure(func(flows.Settings) {}, connector)
+	}
+}
+
+// sideOf knows the source under any alias.
+func sideOf(effect gate.Effect) flows.Side {
+	if flows.Side(effect.Object.Cluster) == flows.Target {
+		return flows.Target
+	}
+	return flows.Source
 }
 
 // apply reports whether the estate can have the effect.
 func apply(e *flows.Estate, effect gate.Effect, command string, of *finding.Finding) bool {
-	side := flows.Side(effect.Object.Cluster)
+	side := sideOf(effect)
 	switch effect.Object.Kind {
 	case gate.KindConnector:
 		return applyToConnector(e, effect, of)
 	case gate.KindGroup:
 		return applyToGroup(e, effect, command)
 	case gate.KindTopic:
+		if effect.Action == gate.Set {
+			return side == flows.Target && e.ConfigureTargetTopic(effect.Object.Name, effect.Field, effect.Value)
+		}
 		return effect.Action == gate.Delete && e.DeleteTopic(side, effect.Object.Name)
 	}
 	if _, isOfGroup := e.Groups[effect.Object.Name]; isOfGroup && effect.Action == gate.Grant {
@@ -231,7 +245,7 @@ func controlConnector(e *flows.Estate, c flows.Connector, action gate.Action) {
 }
 
 func applyToGroup(e *flows.Estate, effect gate.Effect, command string) bool {
-	side, group := flows.Side(effect.Object.Cluster), effect.Object.Name
+	side, group := sideOf(effect), effect.Object.Name
 	deletions := offsetsToDelete.FindAllStringSubmatch(command, -1)
 	switch {
 	case effect.Action == gate.Stop:

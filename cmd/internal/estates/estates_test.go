@@ -28,14 +28,14 @@ var mixes = map[int]func(seed uint64) *flows.Scenario{1: flows.Draw, 2: flows.Dr
 
 // measure says which estates are played, and how.
 type measure struct {
-	mix            int
+	draw           func(seed uint64) *flows.Scenario
 	first, estates uint64
 	looking
 	followsFixes bool
 }
 
 func wholeMeasure(mix int, first, estates uint64) measure {
-	return measure{mix: mix, first: first, estates: estates, looking: looking{isWanted: everyLook}, followsFixes: true}
+	return measure{draw: mixes[mix], first: first, estates: estates, looking: looking{isWanted: everyLook}, followsFixes: true}
 }
 
 func TestMain(m *testing.M) {
@@ -81,7 +81,7 @@ func (m measure) playAll(t *testing.T) []result {
 		players.Go(func() error {
 			own, err := os.MkdirTemp(dir, "")
 			if err == nil {
-				results[i], err = m.play(mixes[m.mix](first+i), own, m.followsFixes)
+				results[i], err = m.play(m.draw(first+i), own, m.followsFixes)
 			}
 			if err != nil {
 				return fmt.Errorf("seed %d: %w", first+i, err)

@@ -18,25 +18,37 @@ var bestTotals = map[uint64]totals{
 	200: {right: 3232, rightOrDeciding: 3232, healed: 139, falseExit0: 0, falseAlarm: 12, newSkips: 1},
 }
 
+// bestTotalsWithPast are those of the second mix.
+var bestTotalsWithPast = map[uint64]totals{
+	8:   {right: 56, rightOrDeciding: 56, healed: 1, falseExit0: 4, falseAlarm: 2, newSkips: 0},
+	100: {},
+}
+
 // healingLeeway allows for estates whose healing has ended differently on a loaded machine. The grades of the looks have not.
 const healingLeeway = 2
 
 const hasFallen = "the score has fallen"
 
-func TestScoreHasNotFallen(t *testing.T) {
+func TestScoreHasNotFallen(t *testing.T) { expectFloors(t, 1, pace.Size[uint64](24, 200), bestTotals) }
+
+func TestScoreWithPastHasNotFallen(t *testing.T) {
+	expectFloors(t, 2, pace.Size[uint64](8, 100), bestTotalsWithPast)
+}
+
+func expectFloors(t *testing.T, mix int, n uint64, floors map[uint64]totals) {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("it takes minutes under the race detector")
 	}
-	n := pace.Size[uint64](24, 200)
-	s := scoreOf(wholeMeasure(1, 1, n).playAll(t))
-	got, best := s.totals(), bestTotals[n]
+	got, best := scoreOf(wholeMeasure(mix, 1, n).playAll(t)).totals(), floors[n]
 	hasLess := got.right < best.right || got.rightOrDeciding < best.rightOrDeciding || got.healed < best.healed-healingLeeway
 	hasMore := got.falseExit0 > best.falseExit0 || got.falseAlarm > best.falseAlarm || got.newSkips > best.newSkips+healingLeeway
 	switch {
 	case hasLess || hasMore:
-		t.Errorf("%s from\n%+v to\n%+v\nCompare the output of -run TestMeasure -v -estates %d before and after the change.", hasFallen, best, got, n)
+		t.Errorf("%s from\n%+v to\n%+v\nCompare the output of -run TestMeasure -v -mix %d -estates %d before and after the change.",
+			hasFallen, best, got, mix, n)
 	case got != best:
-		t.Logf("if the score has risen, set bestTotals[%d] to %+v", n, got)
+		t.Logf("if the score has risen, set the floors of %d estates to %+v", n, got)
 	}
 }
 

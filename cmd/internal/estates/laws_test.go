@@ -99,16 +99,13 @@ func (all breaches) String() string {
 	return text.String()
 }
 
-// sample is the estates of a mix from seed 1 on.
-type sample struct {
-	mix     int
-	estates uint64
-}
-
-// mostBreaches has the number of estates that may show each breach. Lower them when the product does better.
-var mostBreaches = map[sample]map[breach]int{
-	{mix: 1, estates: 12}: {asksForRecords: 2},
-	{mix: 2, estates: 32}: {passesLoss: 2, asksForRecords: 7},
+// drawHiddenLoss returns a young estate with one of the causes that the offsets hardly show. Few estates of a mix have one.
+func drawHiddenLoss(seed uint64) *flows.Scenario {
+	causes := []string{
+		"records are dropped among transactions", "records are dropped, and the offset syncs compacted",
+		"the source topic is recreated, and the offset syncs compacted", "another producer has written to the target topic",
+	}
+	return flows.DrawWith(flows.CauseNamed(causes[seed%uint64(len(causes))]), seed)
 }
 
 // To be quick, it looks once at each estate, with MirrorMaker 2's settings. TestMeasure with -laws takes every look.
@@ -119,14 +116,23 @@ func TestPlainDiagnoseKeepsUpWithRecords(t *testing.T) {
 	isWanted := func(v view, m moment) bool {
 		return v.input != flows.TwoAddresses && !v.isForGroup && m == moment{delay: 3 * time.Minute}
 	}
-	for mix, n := range map[int]uint64{1: 12, 2: 32} {
-		got := breachesOf(measure{mix: mix, first: 1, estates: n, looking: looking{isWanted, true}}.playAll(t))
+	for _, c := range []struct {
+		name    string
+		draw    func(seed uint64) *flows.Scenario
+		estates uint64
+		most    map[breach]int // the estates that may show each. Lower them when the product does better.
+	}{
+		{"the first mix", flows.Draw, 12, map[breach]int{asksForRecords: 2}},
+		{"the second mix", flows.DrawWithPast, 20, map[breach]int{asksForRecords: 3}},
+		{"hidden losses", drawHiddenLoss, 8, map[breach]int{passesLoss: 2, asksForRecords: 2}},
+	} {
+		got := breachesOf(measure{draw: c.draw, first: 1, estates: c.estates, looking: looking{isWanted, true}}.playAll(t))
 		for _, b := range allBreaches {
-			switch most := mostBreaches[sample{mix, n}][b]; {
-			case len(got[b]) > most:
-				t.Errorf("mix %d: %d estates, want at most %d: %s %v", mix, len(got[b]), most, b, got[b])
-			case len(got[b]) < most:
-				t.Logf("mix %d: lower the ceiling of %d estates to %d: %s", mix, n, len(got[b]), b)
+			switch n := len(got[b]); {
+			case n > c.most[b]:
+				t.Errorf("%s: %d estates, want at most %d: %s %v", c.name, n, c.most[b], b, got[b])
+			case n < c.most[b]:
+				t.Logf("%s: lower the ceiling to %d: %s", c.name, n, b)
 			}
 		}
 	}
