@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/mm2log"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -60,7 +59,7 @@ func explanationsInQuotas(s symptom) (proposed []explanation) {
 	if !lacksCheckpoints {
 		return nil
 	}
-	for _, q := range clues.CheckpointQuotas(s.flow) {
+	for _, q := range activity.CheckpointQuotas(s.flow) {
 		proposed = append(proposed, explanation{strength: suspectFact, text: q.String()})
 	}
 	return proposed

@@ -1,7 +1,6 @@
 package clues
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -25,15 +24,6 @@ func SourceTaskErrors(f *flow.Flow) []snapshot.LogError {
 		}
 	}
 	return out
-}
-
-// WaitsForAllReplicas reports whether the source tasks produce with acks=all, as Connect does unless it is told otherwise.
-func WaitsForAllReplicas(f *flow.Flow) bool {
-	ofWorker := strings.TrimSpace(f.Setting(flow.WorkerComponent, "producer.acks").OrZero().Value)
-	return !f.AnySourceConnectorHas("producer.override.acks", func(own string) bool {
-		acks := cmp.Or(own, ofWorker)
-		return acks == "0" || acks == "1"
-	})
 }
 
 // IsInSourceTask reports whether the partition is among the task.assigned.partitions of a source task.

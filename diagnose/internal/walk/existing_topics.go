@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -67,7 +68,7 @@ func StorageTopicFault(f *flow.Flow, kind mm2.WorkerName) (fault Result, isFound
 func isLeaderless(p snapshot.Partition) bool { return p.Leader < 0 }
 
 func (t *test) inSyncReplicas(topic *snapshot.Topic) State {
-	if !clues.WaitsForAllReplicas(t.flow) {
+	if !activity.WaitsForAllReplicas(t.flow) {
 		return Untested
 	}
 	areAllKnown := true

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -207,7 +208,7 @@ func (t *test) timeout() State {
 }
 
 func (t *test) quota() State {
-	for _, q := range clues.ReplicationQuotas(t.flow) {
+	for _, q := range activity.ReplicationQuotas(t.flow) {
 		if q.Cluster == t.Cluster {
 			return t.suspect("%s", q)
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -28,7 +27,7 @@ func findTooFewReplicas(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	target, topic := row.Flow.Dst, row.TargetTopic().OrZero()
-	if !target.IsBelowMinISR(topic, partition) || !clues.WaitsForAllReplicas(row.Flow) {
+	if !target.IsBelowMinISR(topic, partition) || !activity.WaitsForAllReplicas(row.Flow) {
 		return nil
 	}
 	minISR, _ := target.MinInSyncReplicas(topic, partition)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -15,7 +14,7 @@ import (
 // noteQuotas adds the client quotas on replication to a finding of lag. mm2doctor does not know the size of the
 // records, so it cannot show that a quota is exhausted.
 func noteQuotas(f *flow.Flow, fd *finding.Finding) {
-	for _, q := range clues.ReplicationQuotas(f) {
+	for _, q := range activity.ReplicationQuotas(f) {
 		fd.Cause += fmt.Sprintf(". A quota on %s may be the cause: %s is %d for %s",
 			q.Cluster.Alias, q.Key, q.BytesPerSecond, quotaEntityText(q.Entity))
 		fd.AddEvidence(q.Key+" on "+q.Cluster.Alias, q.BytesPerSecond)
@@ -41,7 +40,7 @@ func quotaEntityText(q snapshot.ClientQuota) string {
 // cluster can spare is its operator's decision.
 func raiseQuotasFix(f *flow.Flow) []repair.Fix {
 	var steps []repair.Step
-	for _, q := range clues.ReplicationQuotas(f) {
+	for _, q := range activity.ReplicationQuotas(f) {
 		steps = append(steps, repair.ManualStep{
 			Text: fmt.Sprintf("give MirrorMaker 2 a higher %s on %s (kafka-configs.sh, or spec.quotas of its KafkaUser)",
 				q.Key, q.Cluster.Alias),
