@@ -2,7 +2,9 @@ package outcome
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
 // Holdup returns what the partition waits for, or "" if nothing is late. It names a stop only where the outcome or the
@@ -43,6 +45,8 @@ func (d Decision) suspectedStop() finding.Holdup {
 		return ""
 	case links.IsProcessSilent(f):
 		return finding.HoldupProcess
+	case activity.Progress(row).State == lag.Growing: // replication is too slow, but has not stopped
+		return ""
 	case isStalled && areRecordsHeldUp(row):
 		return finding.HoldupReplication
 	case a.Link.IsOverdue() && a.Stage == finding.StageOffsetSyncs:

@@ -163,6 +163,12 @@ func IsReplicationStalled(row flow.GroupPartition) bool {
 	return Predict(row).Unreplicated != nil && links.Records(row).State == links.Late
 }
 
+// AreRecordsFailing reports whether the group depends on records that are late, or that the target would refuse. That is so even
+// if its offset is up to date.
+func AreRecordsFailing(row flow.GroupPartition) bool {
+	return IsReplicationStalled(row) || Predict(row).Unreplicated != nil && links.Records(row).State == links.Off
+}
+
 // areRecordsHeldUp is the doubt before IsReplicationStalled is certain: records wait longer than under ordinary traffic.
 func areRecordsHeldUp(row flow.GroupPartition) bool {
 	return links.Records(row).IsOverdue() && activity.Progress(row).Records > 0 && row.TargetPartition().Known()

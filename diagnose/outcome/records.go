@@ -47,6 +47,8 @@ func addPartition(a *finding.RecordArrival, row flow.GroupPartition) {
 	switch state, why := arrivalIn(row); state {
 	case finding.ArrivalStalled:
 		a.StalledPartitions++
+	case finding.ArrivalGrowing:
+		a.GrowingPartitions++
 	case finding.ArrivalUnknown:
 		a.UnknownPartitions++
 		a.Why = cmp.Or(a.Why, why)
@@ -78,6 +80,8 @@ func arrivalIn(row flow.GroupPartition) (finding.ArrivalState, finding.ArrivalDo
 	switch {
 	case progress.State == lag.Stalled && !mayBeUndiscovered:
 		return finding.ArrivalStalled, noDoubt
+	case progress.State == lag.Growing:
+		return finding.ArrivalGrowing, noDoubt
 	case progress.State == lag.Unknown && progress.NextUnknown != nil:
 		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtInWords, Subject: progress.NextUnknown.String()}
 	case hasNothingArrived:
@@ -119,6 +123,8 @@ func arrivalState(f *flow.Flow, a finding.RecordArrival) (finding.ArrivalState, 
 		return finding.ArrivalStopped, noDoubt
 	case a.StalledPartitions > 0:
 		return finding.ArrivalStalled, noDoubt
+	case a.GrowingPartitions > 0:
+		return finding.ArrivalGrowing, noDoubt
 	case a.Partitions == 0:
 		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtNoTopic}
 	case a.UnknownPartitions > 0:

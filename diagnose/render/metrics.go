@@ -119,9 +119,10 @@ func writeLagMetrics(w io.Writer, r *finding.Report, readable []string) {
 			seconds.Add(float64(ms)/1000, t.Flow, "topic", t.Topic)
 		}
 	}
-	partitions := prometheus.Gauge(w, "partitions", "Replicated partitions: ok, stalled, or with unknown lag.")
+	partitions := prometheus.Gauge(w, "partitions", "Replicated partitions: ok, with a growing lag, stalled, or with unknown lag.")
 	for _, f := range slices.DeleteFunc(r.LagByFlow(), isUnreadable) {
-		partitions.Add(float64(f.Partitions-f.StalledPartitions-f.UnknownPartitions), f.Flow, "state", "ok")
+		partitions.Add(float64(f.Partitions-f.GrowingPartitions-f.StalledPartitions-f.UnknownPartitions), f.Flow, "state", "ok")
+		partitions.Add(float64(f.GrowingPartitions), f.Flow, "state", "growing")
 		partitions.Add(float64(f.StalledPartitions), f.Flow, "state", "stalled")
 		partitions.Add(float64(f.UnknownPartitions), f.Flow, "state", "unknown")
 	}

@@ -149,14 +149,17 @@ func (p *printer) printFooter() {
 	p.HangingIndent("", 0, strings.Join(parts, " "+p.Screen.DotSeparator()+" "))
 }
 
-// describeExitCode gives the reason where the headline does not: DEGRADED exits with 0 unless something is unknown too.
+// describeExitCode gives the reason where the headline does not: DEGRADED exits with 0 unless something is unknown or a lag grows.
 func (p *printer) describeExitCode() string {
 	const inconclusive = 3
 	text := fmt.Sprintf("exit %d", p.opts.ExitCode)
-	if p.opts.ExitCode == inconclusive && p.report.Summary.Verdict == finding.VerdictDegraded {
-		text += " (not all known)"
+	switch {
+	case p.opts.ExitCode != inconclusive || p.report.Summary.Verdict != finding.VerdictDegraded:
+		return text
+	case p.report.HasGrowingLag():
+		return text + " (the lag grows)"
 	}
-	return text
+	return text + " (not all known)"
 }
 
 // rows returns the number of terminal rows printed so far, counting wrapped lines.

@@ -86,6 +86,8 @@ func (p *printer) topicRow(t *finding.TopicLag) topicRow {
 	switch {
 	case t.StalledPartitions > 0:
 		row.State, row.Status = answer.Broken, finding.CountWithNoun(t.StalledPartitions, "partition")+" stalled"
+	case t.GrowingPartitions > 0:
+		row.State, row.Status = answer.Degraded, "lag is growing"
 	case t.UnknownPartitions > 0:
 		row.State, row.Status = answer.Unknown, finding.CountWithNoun(t.UnknownPartitions, "partition")+" unknown"
 	case t.Records.ValueOr(0) > 0:

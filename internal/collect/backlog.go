@@ -51,6 +51,33 @@ func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow,
 	return out
 }
 
+// readRecentEnds finds where the partitions with an old backlog ended a short time ago. That tells a burst which has ended
+// from producers that outrun the connector, without a second snapshot. A partition whose request fails is omitted.
+func (c *collector) readRecentEnds(ctx context.Context, f *snapshot.Flow, oldest []snapshot.RecordTime, nowMs int64) (out []snapshot.RecordTime) {
+	var queries []wire.ListOffsetsQuery
+	for _, r := range oldest {
+		if ageMs := nowMs - r.Time; ageMs >= lag.MinBacklogAgeMs {
+			queries = append(queries, wire.ListOffsetsQuery{Topic: r.Topic, Partition: r.Partition, Timestamp: nowMs - lag.RecentWindowMs(ageMs)})
+		}
+	}
+	if len(queries) == 0 {
+		return nil
+	}
+	src := c.byAlias[f.Source]
+	for i, first := range src.Client.ListOffsets(ctx, queries) {
+		partition := src.partition(first.Topic, first.Partition)
+		if first.Err != nil || partition == nil {
+			continue
+		}
+		end := snapshot.RecordTime{Topic: first.Topic, Partition: first.Partition, Offset: first.Offset, Time: queries[i].Timestamp}
+		if first.Offset < 0 { // no record is that new
+			end.Offset = partition.End.OrZero()
+		}
+		out = append(out, end)
+	}
+	return out
+}
+
 // backlog is a source partition that has grown further than its target since the newest offset sync.
 type backlog struct {
 	topic, targetTopic string

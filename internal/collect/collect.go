@@ -192,12 +192,14 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	storage.Wait()
 	backlogs := make([][]backlog, len(flows))
 	firstUnreplicated := make([][]snapshot.RecordTime, len(flows))
+	recentEnds := make([][]snapshot.RecordTime, len(flows))
 	first := make([]firstRecords, len(flows))
 	for i, f := range flows {
 		backlogs[i] = c.backlogs(&f)
 		background.Go(func() {
 			c.explanatory(ctx, "the age of the replication lag of "+f.Name(), func(ctx context.Context) {
 				firstUnreplicated[i] = c.readFirstUnreplicated(ctx, &f, backlogs[i], s.StartedAt)
+				recentEnds[i] = c.readRecentEnds(ctx, &f, firstUnreplicated[i], s.StartedAt)
 			})
 		})
 		background.Go(func() {
@@ -208,7 +210,8 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	background.Wait()
 	for i := range flows {
 		f := &flows[i]
-		f.FirstUnreplicated, f.LateFirstRecords, f.RecordsAtZero = firstUnreplicated[i], first[i].late, first[i].atZero
+		f.FirstUnreplicated, f.RecentEnds = firstUnreplicated[i], recentEnds[i]
+		f.LateFirstRecords, f.RecordsAtZero = first[i].late, first[i].atZero
 		c.optional("the earlier checkpoints of "+f.Name(), func() {
 			f.CheckpointsBeforeRewind = c.readCheckpointsBeforeRewind(ctx, f)
 			f.OppositeCheckpoints = c.readOppositeCheckpoints(ctx, f)

@@ -10,17 +10,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// minLagForQuotasMs is the age of an unreplicated record above which client quotas are worth a request. A busy flow
-// always has some younger ones.
-const minLagForQuotasMs = 30_000
-
-// minCheckpointGapMs is the same for checkpoints, which come every 60 s by default.
+// minCheckpointGapMs is how far checkpoints must trail for client quotas to be worth a request. They come every 60 s by default.
 const minCheckpointGapMs = 90_000
 
 // readQuotas reads the client quotas on both clusters of each flow that has replication lag at nowMs, or whose
 // checkpoints trail its offset syncs.
 func (c *collector) readQuotas(ctx context.Context, flows []snapshot.Flow, backlogsByFlow [][]backlog, nowMs int64) {
-	isOld := func(r snapshot.RecordTime) bool { return nowMs-r.Time > minLagForQuotasMs }
+	isOld := func(r snapshot.RecordTime) bool { return nowMs-r.Time >= lag.MinBacklogAgeMs }
 	isLarge := func(b backlog) bool { return b.offsets > lag.MinUndatedBacklog } // its timestamps may be out of order
 	hasLag := map[string]bool{}
 	for i := range flows {

@@ -18,6 +18,7 @@ type PartitionLag struct {
 	// AgeMs is how long the oldest unreplicated record has waited. It is 0 if there is none.
 	AgeMs     snapshot.Fact[int64]
 	IsStalled bool // there are unreplicated records, and replication does not advance
+	IsGrowing bool // replication advances, but the lag keeps growing
 }
 
 // TopicLag sums up the partitions of a source topic, or of a whole flow.
@@ -26,6 +27,7 @@ type TopicLag struct {
 	Partitions               int
 	UnknownPartitions        int
 	StalledPartitions        int
+	GrowingPartitions        int
 	// Records is the sum over all partitions, and AgeMs is the maximum. If the value of some partition is unknown, the
 	// result is a lower bound; a lower bound of 0 is reported as unknown.
 	Records, AgeMs snapshot.Fact[int64]
@@ -43,6 +45,9 @@ func SumLag(partitions []PartitionLag) TopicLag {
 		}
 		if p.IsStalled {
 			sum.StalledPartitions++
+		}
+		if p.IsGrowing {
+			sum.GrowingPartitions++
 		}
 		records, ageMs, hasAllAges = records+p.Records, max(ageMs, p.AgeMs.ValueOr(0)), hasAllAges && p.AgeMs.Known()
 	}

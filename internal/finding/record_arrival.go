@@ -18,6 +18,7 @@ type RecordArrival struct {
 	Topics            int `json:"topics,omitempty"`
 	Partitions        int `json:"partitions,omitempty"`
 	StalledPartitions int `json:"stalledPartitions,omitempty"`
+	GrowingPartitions int `json:"growingPartitions,omitempty"`
 	UnknownPartitions int `json:"unknownPartitions,omitempty"`
 
 	// LagRecords counts the unreplicated records, and LagAgeMs is how long the oldest has waited. Both are lower bounds
@@ -40,6 +41,8 @@ const (
 	ArrivalSeen    ArrivalState = "arriving"
 	ArrivalUnknown ArrivalState = "unknown"
 	ArrivalStalled ArrivalState = "stalled"
+	// ArrivalGrowing means that records arrive, but the lag keeps growing.
+	ArrivalGrowing ArrivalState = "growing"
 	// ArrivalStopped means that the source connector does not run, although no record may wait yet.
 	ArrivalStopped ArrivalState = "stopped"
 )
@@ -96,6 +99,8 @@ func (a RecordArrival) Headline() string {
 		return "replication to " + a.Target + " has stopped"
 	case a.State == ArrivalStalled:
 		return fmt.Sprintf("the records of %s do not arrive on %s", a.share(a.StalledPartitions), a.Target)
+	case a.State == ArrivalGrowing:
+		return fmt.Sprintf("the replication lag of %s keeps growing", a.share(a.GrowingPartitions))
 	case a.State == ArrivalUnknown && a.UnknownPartitions > 0:
 		return fmt.Sprintf("it is unknown whether the records of %s arrive on %s", a.share(a.UnknownPartitions), a.Target)
 	case a.State == ArrivalUnknown:

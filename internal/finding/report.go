@@ -392,6 +392,9 @@ const KindSharedByMM2 = "shared-by-mm2"
 // KindQuestion is the Finding.Kind of a harm that depends on what only the operator knows.
 const KindQuestion = "question"
 
+// KindGrowingLag is the Finding.Kind of a replication lag that waiting does not end.
+const KindGrowingLag = "growing"
+
 // IsInconclusive reports whether the finding needs investigation but does not prove that a flow is broken.
 func (f *Finding) IsInconclusive() bool {
 	return f.IsAboutConnection() && f.Kind != KindSharedByMM2 || f.Kind == KindTransient || f.isQuestion()
@@ -436,11 +439,16 @@ func (r *Report) AwaitsOnlyCheckpoints() (awaits bool) {
 	return awaits
 }
 
+// HasGrowingLag reports whether the target falls further and further behind, even in a topic that no group consumes.
+func (r *Report) HasGrowingLag() bool {
+	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Kind == KindGrowingLag && f.Severity > Info })
+}
+
 // IsInconclusive reports whether the diagnosis is inconclusive, for example because a stage is unknown or mm2doctor could not connect.
 func (r *Report) IsInconclusive() bool {
 	mayHaveStopped := r.SuspectedStop != nil || r.HasStalledPartition()
 	// An error has given its answer, whatever else it keeps from being known.
-	isOpen := r.Summary.HasGroupAtRisk || mayHaveStopped || slices.ContainsFunc(r.Flows, FlowInfo.MayLackRecords)
+	isOpen := r.Summary.HasGroupAtRisk || mayHaveStopped || r.HasGrowingLag() || slices.ContainsFunc(r.Flows, FlowInfo.MayLackRecords)
 	if r.Summary.Verdict == VerdictUnknown || r.Summary.Outcome == OutcomeUnknown || isOpen && r.MaxSeverity() < Error {
 		return true
 	}

@@ -8,5 +8,5 @@
 // a record any timestamp, so a timestamp only adds to what the positions show.
 //
 // Each partition is judged by itself. A missing ACL, a rejected batch or an unreachable leader stops one partition,
-// while heartbeats and all other partitions go on.
+// while heartbeats and all other partitions go on. Only whether a lag grows also depends on the Load of the whole flow.
 package lag

@@ -41,6 +41,8 @@ type Observation struct {
 	// IsTargetDense is set if every target offset holds one replicated record.
 	IsTargetDense  bool
 	MayBeCompacted bool // the source topic
+	// IsRefused is set if the target partition rejects every record of the connector.
+	IsRefused bool
 
 	Syncs snapshot.Fact[*snapshot.PartitionSyncs]
 	// RecentSyncs returns offset syncs since replication last rewound, oldest first. It is costly, and only a backlog needs it.
@@ -49,6 +51,8 @@ type Observation struct {
 	Stored snapshot.Fact[snapshot.ConnectorOffset]
 	// FirstNewer is the first source record whose timestamp is above all those on the target, or nil.
 	FirstNewer *snapshot.RecordTime
+	// RecentEnd is where the source's log ended a short time ago, by the timestamps of its records, or nil.
+	RecentEnd *snapshot.RecordTime
 }
 
 // maxClockLeadMs is how far in the future a timestamp may lie, and still count as "just now".

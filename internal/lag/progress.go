@@ -47,6 +47,8 @@ type Progress struct {
 	CatchUp         CatchUp
 	OpenTransaction OpenTransaction
 
+	trend           trend
+	awaitsTurn      bool
 	isWorkConfirmed bool
 	memory          memory
 }
@@ -92,6 +94,7 @@ func Measure(o *Observation, earlier *Progress) Progress {
 	p.Standstill = m.standstill()
 	p.CatchUp = m.catchUp()
 	p.State = m.state()
+	p.trend, p.awaitsTurn = m.trend(), m.mayAwaitItsTurn()
 	p.isWorkConfirmed = m.confirmsWork()
 	return p
 }

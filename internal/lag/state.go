@@ -12,9 +12,14 @@ const (
 	// Stalled means that records wait, and nothing shows work on them. Records is 0 if they all wait behind an
 	// open transaction.
 	Stalled
+	// Growing means that the connector replicates less than is produced, and has done so for Deadlines.FaultMs or beside a
+	// quota that explains it. Waiting does not end that, so it has no time to catch up.
+	Growing
 )
 
-func (s State) String() string { return [...]string{"unknown", "caught up", "advancing", "stalled"}[s] }
+func (s State) String() string {
+	return [...]string{"unknown", "caught up", "advancing", "stalled", "growing"}[s]
+}
 
 // Standstill describes a target partition that did not grow between two observations, although the source had more and
 // the connector should have been working. It is the zero value if there was none.
@@ -37,6 +42,8 @@ func (m measurement) state() State {
 		return Unknown
 	case m.Records == 0:
 		return CaughtUp
+	case o.IsRefused:
+		return Stalled
 	case m.HasAdvanced:
 		return m.advancingUnlessTooSlow()
 	case m.mayBeOnlyGaps():

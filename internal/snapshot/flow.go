@@ -113,6 +113,9 @@ type Flow struct {
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for
 	// each lagging partition in which ListOffsets found one. It is sorted by topic and partition.
 	FirstUnreplicated []RecordTime `json:"firstUnreplicated,omitempty"`
+	// RecentEnds holds, for those of them whose record is old, a recent time and the first offset with a timestamp from then
+	// on, or else the log end offset. It shows how fast producers write. It is sorted by topic and partition.
+	RecentEnds []RecordTime `json:"recentEnds,omitempty"`
 	// LateFirstRecords lists the source partitions whose first record is newer than an offset sync at or above its offset. It
 	// is sorted by topic and partition.
 	LateFirstRecords []FirstRecordTimes `json:"lateFirstRecords,omitempty"`

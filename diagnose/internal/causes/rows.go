@@ -115,7 +115,7 @@ func (e *Explainer) causeOf(row flow.GroupPartition, a outcome.Assessment, findi
 	}
 	key := check.KeyOfRow(row)
 	cause := ownCause(row, a, findings.own[key])
-	if cause == nil && a.Status != outcome.StatusOK {
+	if cause == nil && (a.Status != outcome.StatusOK || outcome.AreRecordsFailing(row)) {
 		cause = e.breakageOnPath(row, a, check.Covering(findings.wide, key))
 	}
 	if cause == nil && findings.ignoredSync != nil && a.Status == outcome.StatusOK && !row.TargetOffset().Known() {
@@ -142,12 +142,17 @@ func ownCause(row flow.GroupPartition, a outcome.Assessment, own []*candidate) (
 // breakageOnPath returns the gravest root cause of the wider findings that break a link for which the partition waits, or nil.
 // around has indexes into Explainer.candidates.
 func (e *Explainer) breakageOnPath(row flow.GroupPartition, a outcome.Assessment, around []int) (cause *candidate) {
+	lastAwaited := max(a.Stage, finding.StageCheckpoints)
+	if a.Status == outcome.StatusOK { // its offset is up to date, so it waits only for records
+		lastAwaited = finding.StageReplication
+	}
+	isOpen := a.Status != outcome.StatusOK && a.Status != outcome.StatusPending
 	slices.Sort(around) // on a tie, the earliest finding wins
 	for _, n := range around {
 		c := e.candidates[n]
 		b, breaksLink := breakageOf[c.finding.Code]
-		isAwaited := breaksLink && c.finding.Stage != finding.StageNone && b.link <= max(a.Stage, finding.StageCheckpoints)
-		isHarmless := c.finding.Kind == check.KindHarmless || a.Status == outcome.StatusPending && c.finding.Severity < finding.Warning
+		isAwaited := breaksLink && c.finding.Stage != finding.StageNone && b.link <= lastAwaited
+		isHarmless := c.finding.Kind == check.KindHarmless || !isOpen && c.finding.Severity < finding.Warning
 		if isAwaited && !isHarmless && concernsRow(c.finding, row) {
 			cause = graverCause(cause, c.rootCause())
 		}

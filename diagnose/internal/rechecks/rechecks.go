@@ -66,7 +66,7 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 			continue
 		}
 		hasLag := slices.ContainsFunc(f.GroupPartitions, outcome.HasReplicationLag)
-		if activity.IsMM2Active(f, hasLag) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, outcome.IsReplicationStalled) {
+		if activity.IsMM2Active(f, hasLag) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, mayHaveStopped) {
 			continue // replication is progressing, and waiting for the next checkpoint and commit would take too long
 		}
 		if after, ok := activity.LivenessRecheckDelayMs(f); ok {
@@ -74,6 +74,11 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 		}
 	}
 	return nil
+}
+
+// mayHaveStopped is false for a lag that grows, which one snapshot has settled.
+func mayHaveStopped(row flow.GroupPartition) bool {
+	return outcome.IsReplicationStalled(row) && activity.Progress(row).State != lag.Growing
 }
 
 // arrivalRechecks requests a second snapshot if only records that arrive could show that a flow runs.

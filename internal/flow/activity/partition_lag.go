@@ -42,6 +42,7 @@ func partitionLag(row flow.GroupPartition) finding.PartitionLag {
 		Records:     p.Records,
 		AgeMs:       p.AgeMs,
 		IsStalled:   p.State == lag.Stalled,
+		IsGrowing:   p.State == lag.Growing,
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -15,6 +16,8 @@ import (
 
 var (
 	progressCache  flow.Cache[*lag.Progress]
+	measuredCache  flow.Cache[*lag.Progress]
+	loadCache      flow.Cache[lag.Load]
 	connectorCache flow.Cache[*lag.Connector]
 	deadlinesCache flow.Cache[lag.Deadlines]
 )
@@ -22,7 +25,35 @@ var (
 // Progress returns how far the source partition has been replicated, and whether that advances. The result is shared and
 // must not be modified.
 func Progress(row flow.GroupPartition) *lag.Progress {
-	return progressCache.PerPartition(row, func(row flow.GroupPartition) *lag.Progress { return new(measureProgress(row)) })
+	p := measured(row)
+	if !p.HasBacklog() {
+		return p
+	}
+	return progressCache.PerPartition(row, func(row flow.GroupPartition) *lag.Progress {
+		f := row.Flow
+		quotas := lists.Map(ReplicationQuotas(f), func(q ReplicationQuota) int64 { return q.BytesPerSecond })
+		return p.Under(LoadOf(f), quotas, ReplicationDeadlines(f))
+	})
+}
+
+// LoadOf sums up the backlogs of all replicated partitions, whichever of them the report is about.
+func LoadOf(f *flow.Flow) lag.Load {
+	return loadCache.PerFlow(f, func(f *flow.Flow) (load lag.Load) {
+		for _, t := range f.Src.Topics.OrZero() {
+			if !f.IsReplicatedTopic(t.Name) {
+				continue
+			}
+			for _, p := range t.Partitions {
+				load.Add(measured(f.ResolveGroupPartition("", t.Name, p.ID)))
+			}
+		}
+		return load
+	})
+}
+
+// measured returns what the partition shows by itself.
+func measured(row flow.GroupPartition) *lag.Progress {
+	return measuredCache.PerPartition(row, func(row flow.GroupPartition) *lag.Progress { return new(measureProgress(row)) })
 }
 
 func measureProgress(row flow.GroupPartition) lag.Progress {
@@ -32,7 +63,7 @@ func measureProgress(row flow.GroupPartition) lag.Progress {
 		earlier = history.Earlier(key)
 	}
 	if previous, exists := row.InPreviousSnapshot(); exists && earlier == nil {
-		earlier = Progress(previous)
+		earlier = measured(previous)
 	}
 	progress := lag.Measure(new(observePartition(row)), earlier)
 	if history != nil {
@@ -50,10 +81,12 @@ func observePartition(row flow.GroupPartition) lag.Observation {
 		Target:         row.TargetPartition(),
 		IsTargetDense:  offsetbounds.TargetOffsetsAreDense(row),
 		MayBeCompacted: row.IsSourceCompacted() != tristate.No,
+		IsRefused:      IsRefusedByTarget(row),
 		Syncs:          row.SyncSummary(),
 		RecentSyncs:    func() []syncstore.Sync { return row.PassCovering(flow.UnboundedOffset).Syncs },
 		Stored:         f.LastReplicatedOffset(row.Topic, row.Part),
 		FirstNewer:     flow.FindPartition(f.FirstUnreplicated, row.Topic, row.Part, partitionOfRecord),
+		RecentEnd:      flow.FindPartition(f.RecentEnds, row.Topic, row.Part, partitionOfRecord),
 	}
 	if topic := row.SourceTopic().OrZero(); topic != nil {
 		o.SourceTopicID = topic.ID

@@ -15,6 +15,8 @@ type ReplicationQuota struct {
 	Key            string // consumer_byte_rate or producer_byte_rate
 	BytesPerSecond int64  // on each broker
 	Entity         snapshot.ClientQuota
+	// HasFallback is set if the quota of a wider entity would apply without this one.
+	HasFallback bool
 }
 
 func (q ReplicationQuota) String() string {
@@ -25,6 +27,14 @@ func (q ReplicationQuota) String() string {
 // known. If MirrorMaker 2's principal is unknown, only a quota that names no user can be found.
 func ReplicationQuotas(f *flow.Flow) []ReplicationQuota {
 	return quotasOfTask(f, flow.SourceConnectorClass, f.Src)
+}
+
+// ExhaustedQuotas returns those of ReplicationQuotas that can explain the flow's backlog. If its course is unknown, any can.
+func ExhaustedQuotas(f *flow.Flow) []ReplicationQuota {
+	load := LoadOf(f)
+	return slices.DeleteFunc(ReplicationQuotas(f), func(q ReplicationQuota) bool {
+		return load.DurationMs > 0 && !load.MayExhaust(q.BytesPerSecond)
+	})
 }
 
 // CheckpointQuotas returns the quotas on reading the offset syncs and on writing the checkpoints.
@@ -43,9 +53,12 @@ func quotasOfTask(f *flow.Flow, class string, fetchesFrom *flow.Cluster) (quotas
 			isOfOtherClient := q.ClientID != "" && !strings.Contains(q.ClientID, clientIDPart)
 			return rate(q) == 0 || isOfOtherUser || isOfOtherClient
 		})
-		if len(applying) > 0 {
-			q := slices.MaxFunc(applying, func(a, b snapshot.ClientQuota) int { return precedence(a) - precedence(b) })
-			quotas = append(quotas, ReplicationQuota{Cluster: c, Key: key, BytesPerSecond: rate(q), Entity: q})
+		for _, q := range applying {
+			// Each task has its own client ID, so several quotas may share the highest rank.
+			if !slices.ContainsFunc(applying, func(other snapshot.ClientQuota) bool { return precedence(other) > precedence(q) }) {
+				hasFallback := slices.ContainsFunc(applying, func(other snapshot.ClientQuota) bool { return precedence(other) < precedence(q) })
+				quotas = append(quotas, ReplicationQuota{Cluster: c, Key: key, BytesPerSecond: rate(q), Entity: q, HasFallback: hasFallback})
+			}
 		}
 	}
 	// Unless they are configured, the client IDs of a task contain the connector's name and the task's number. The

@@ -12,8 +12,10 @@ func Records(row flow.GroupPartition) Link {
 	p := activity.Progress(row)
 	isOld := p.AgeMs.OrZero() > activity.ReplicationDeadlines(row.Flow).StandstillMs
 	switch {
-	case p.State == lag.Stalled:
+	case p.State == lag.Stalled, p.State == lag.Growing:
 		return Link{State: Late}
+	case activity.IsRefusedByTarget(row):
+		return Link{State: Off}
 	case p.Records > 0 && isOld && !p.HasAdvanced && row.TargetPartition().Known():
 		return inDoubt("records have waited for longer than under ordinary traffic")
 	case p.NextUnknown != nil:

@@ -25,10 +25,11 @@ var longBacklog = check.Check{
 func findLongBacklog(row flow.GroupPartition) check.Problem {
 	f := row.Flow
 	isMeasuredDirectly := f.MsSincePreviousSnapshot() >= activity.ReplicationDeadlines(f).FaultMs
-	if activity.Progress(row).CatchUp.Length != lag.Long || isMeasuredDirectly || !canJudgeBacklog(f) {
+	backlog := activity.Progress(row)
+	if backlog.CatchUp.Length != lag.Long || backlog.State == lag.Growing || isMeasuredDirectly || !canJudgeBacklog(f) {
 		return nil
 	}
-	return slowBacklog{row: row, backlog: activity.Progress(row)}
+	return slowBacklog{row: row, backlog: backlog}
 }
 
 // canJudgeBacklog is false for pasted output, which shows no times, and if the source connector is known to be down.
@@ -41,7 +42,7 @@ func canJudgeBacklog(f *flow.Flow) bool {
 func backlogUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f, backlog := s.Flow, activity.Progress(s.Row)
 	isOld := backlog.HasDatedBacklog() && backlog.AgeMs.OrZero() >= activity.ReplicationDeadlines(f).FaultMs
-	if !isOld || !canJudgeBacklog(f) {
+	if !isOld || backlog.State == lag.Growing || !canJudgeBacklog(f) {
 		return nil
 	}
 	maySkipAborted := s.Row.SourceConnector().UsesReadCommitted() && f.Src.HasTransactions() != tristate.No
@@ -86,5 +87,5 @@ func (p slowBacklog) Finding() *finding.Finding {
 }
 
 func (slowBacklog) Fixes(m check.MergedFinding) []repair.Fix {
-	return append(raiseQuotasFix(m.Flow), raiseThroughputFix(m.Flow)...)
+	return catchUpFixes(m.Flow)
 }

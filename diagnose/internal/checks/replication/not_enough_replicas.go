@@ -22,15 +22,11 @@ var tooFewReplicas = check.Check{
 
 // findTooFewReplicas reports a target partition that rejects writes with acks=all.
 func findTooFewReplicas(row flow.GroupPartition) check.Problem {
-	partition, ok := row.TargetPartition().Value()
-	if !ok {
+	if !activity.IsRefusedByTarget(row) {
 		return nil
 	}
-	target, topic := row.Flow.Dst, row.TargetTopic().OrZero()
-	if !target.IsBelowMinISR(topic, partition) || !activity.WaitsForAllReplicas(row.Flow) {
-		return nil
-	}
-	minISR, _ := target.MinInSyncReplicas(topic, partition)
+	partition := row.TargetPartition().OrZero()
+	minISR, _ := row.Flow.Dst.MinInSyncReplicas(row.TargetTopic().OrZero(), partition)
 	return partitionBelowMinISR{row: row, partition: partition, minISR: minISR}
 }
 

@@ -47,6 +47,9 @@ func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.Unknown
 	if f.MsSincePreviousSnapshot() < deadlineMs || activity.SourceConnectorDownReason(row.SourceConnector()) != "" {
 		return false, nil
 	}
+	if activity.Progress(row).State == lag.Growing { // findGrowingLag reports it
+		return false, nil
+	}
 	previous, _ := row.InPreviousSnapshot()
 	targetEnd, hasTargetEnd := row.TargetLogEndOffset()
 	oldTargetEnd, hadTargetEnd := previous.TargetLogEndOffset()
@@ -106,7 +109,7 @@ func (p lastingLag) Finding() *finding.Finding {
 }
 
 func (lastingLag) Fixes(m check.MergedFinding) []repair.Fix {
-	return append(raiseQuotasFix(m.Flow), raiseThroughputFix(m.Flow)...)
+	return catchUpFixes(m.Flow)
 }
 
 // noteRecentStart lowers a finding of replication lag to info if the source connector has only just started on its backlog.
@@ -119,12 +122,16 @@ func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
 	}
 }
 
-func raiseThroughputFix(f *flow.Flow) []repair.Fix {
+// catchUpFixes are for a lag that is not known to grow.
+func catchUpFixes(f *flow.Flow) []repair.Fix {
+	return append(raiseQuotasFix(f), raiseThroughputFix(f, "If a backlog is being replicated, wait for it to finish. If the lag does not shrink,")...)
+}
+
+func raiseThroughputFix(f *flow.Flow, lead string) []repair.Fix {
 	tasks, steps := repair.MoreSourceTasks(f)
 	return []repair.Fix{{
-		Text: "If a backlog is being replicated, wait for it to finish. If the lag does not shrink, run MirrorMaker 2 " +
-			"closer to the target, or give it larger fetches and producer batches (batch.size, linger.ms, " +
-			"compression.type). " + tasks,
+		Text: lead + " run MirrorMaker 2 closer to the target, or give it larger fetches and producer batches " +
+			"(batch.size, linger.ms, compression.type). " + tasks,
 		WaitMs:              activity.ReplicationDeadlines(f).FaultMs,
 		Steps:               steps,
 		RestartsSourceTasks: true,
