@@ -58,7 +58,7 @@ const (
 	NotReplicated // records that wait on the source, and do not arrive
 	NoOffset
 	NoOffsetYet
-	NotSynced // a filter excludes the groups, so any offset that they have on the target is stale
+	NotSynced // MirrorMaker 2 leaves the groups out, so any offset that they have on the target is stale
 	Undecided
 	LacksTopic
 	Duplicates

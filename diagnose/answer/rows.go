@@ -9,6 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
+// unsyncedGroupCodes name groups that MirrorMaker 2 leaves out, and that therefore have no outcome.
+var unsyncedGroupCodes = []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut, codes.GroupTypeNotTranslated}
+
 // rowsOf returns a row for each outcome and cause, the worst first.
 func rowsOf(r *finding.Report) []Row {
 	causes, t := indexCauses(r.Findings), table{byCase: map[markedCase]*growingRow{}}
@@ -20,7 +23,7 @@ func rowsOf(r *finding.Report) []Row {
 	}
 	hasThirdCluster := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Standby != "" })
 	for i := range r.Findings {
-		if f := &r.Findings[i]; f.Severity > finding.Info && (f.Code == codes.GroupFilteredOut || f.Code == codes.GroupTopicFilteredOut) {
+		if f := &r.Findings[i]; f.Severity > finding.Info && slices.Contains(unsyncedGroupCodes, f.Code) {
 			row := Row{Case: Case{Flow: f.Flow, Effect: NotSynced, Finding: f}, Harm: HasStopped, State: stateOfFinding(f)}
 			if hasThirdCluster { // a row for one standby says nothing about another
 				t.addUnlisted(row, groupsOf(f), 0, t.groupsIn(f.Flow))

@@ -56,7 +56,7 @@ var wordings = map[finding.Code]wording{
 	codes.GroupNeverCommitted:           {headline: "{group} {has|have} no committed offset on {source}"},
 	codes.CommitOnForeignRemoteTopic:    {"offsets of {group} in topics from {target} are not translated", "topic of the target"},
 	codes.CheckpointForDeletedTopic:     {"the replica of {topic} was deleted on {target}", "target topic deleted"},
-	codes.GroupTypeNotTranslated:        {headline: "MirrorMaker 2 ignores the type of {group}"},
+	codes.GroupTypeNotTranslated:        {"MirrorMaker 2 ignores the type of {group}", "share or streams group"},
 
 	codes.GroupOffsetSyncDisabled: {"group offset sync is off", "sync is off"},
 	codes.GroupActiveOnTarget:     {"a consumer on {target} blocks the offset sync of {group}", "runs on target"},

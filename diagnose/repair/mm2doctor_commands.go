@@ -249,11 +249,21 @@ func serviceInputArgs(f *flow.Flow) string {
 	return inputArgsOfAllFlows(f)
 }
 
+// DefaultStateFile is the name that a fix proposes if no state file is known.
+const DefaultStateFile = "state.json"
+
+// SaveStateFix writes the state file once. Unlike watch and follow, translate also saves the offsets of share groups.
+func SaveStateFix(f *flow.Flow, text, stepText string) Fix {
+	file := finding.ShellQuote(cmp.Or(f.Model.StateFile, DefaultStateFile))
+	run := MM2DoctorCommand("translate", MM2DoctorInputArgs(f), flowFlag(f), "--state-out", file)
+	return Fix{Mode: mm2.ModeKafka, Text: text, Steps: []Step{ManualStep{Text: stepText, Command: run}}}
+}
+
 // KeepStateFix runs watch or follow as a service, with a state file and the history of moves.
 func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 	fix := Fix{Mode: mm2.ModeKafka, Text: text}
 	if f.Model.StateFile == "" {
-		fix.NewInput = "state.json"
+		fix.NewInput = DefaultStateFile
 	}
 	words := []string{command, serviceInputArgs(f)}
 	if f.Moves != nil && f.Moves.Dir != "" {

@@ -191,9 +191,10 @@ func (t storedTranslation) isProof() bool {
 
 // mayBeFollowed reports whether an entry is the measure for the group's target offset. Beside group offset sync that is so
 // only for a group that stands above its checkpoint, where MirrorMaker 2 cannot have put it, and whose entry is no proof of
-// that offset: the bound of a busy group, or an assumed offset, as most are in a compacted topic.
+// that offset: the bound of a busy group, or an assumed offset, as most are in a compacted topic. It is so too for a group
+// of a type that MirrorMaker 2 does not list.
 func mayBeFollowed(f *flow.Flow, e *statefile.Entry) bool {
-	if f.IsGroupOffsetSyncOn() == tristate.No {
+	if group := f.Src.Group(e.Group); f.IsGroupOffsetSyncOn() == tristate.No || group != nil && group.IsShareOrStreams() {
 		return true
 	}
 	if e.Verdict != exactness.AtOffsetSync && e.Level != proof.Assumed {

@@ -15,7 +15,7 @@ import (
 
 var Checks = []check.Check{
 	checkpointBehind, connector, topicMissing, topicEmpty, groupFilter, topicFilter, notDiscovered, beforeOldest,
-	skippedPartition, groupWithoutCheckpoint, neverCommitted, typeNotTranslated, topicUnknown, orphaned,
+	skippedPartition, groupWithoutCheckpoint, neverCommitted, typeNotTranslated, unprotectedTypes, topicUnknown, orphaned,
 	foreignRemoteTopic, noStandbyOffset, deletedTopic, noLongerReplicated, noLongerSynced, notAdvancing, rerouted,
 	listedButExcluded, lackedTopic, excludedSinks, handedOver,
 }

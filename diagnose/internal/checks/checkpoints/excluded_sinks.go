@@ -48,8 +48,11 @@ func isExcludedSink(f *flow.Flow, g *snapshot.Group) bool {
 	isInUse := func(row flow.GroupPartition) bool {
 		return f.IsReplicatedTopic(row.Topic) && (f.Src.GroupHasMembers(g.ID) || outcome.StillCommits(row))
 	}
-	runsOnTarget := f.Dst.GroupHasMembers(g.ID) || residence.Of(f, g.ID).Home.Includes(residence.OnTarget)
-	return slices.ContainsFunc(f.SourceRowsOf(g.ID), isInUse) && !runsOnTarget && !isStoppedByFilter(f, g)
+	return slices.ContainsFunc(f.SourceRowsOf(g.ID), isInUse) && !runsOnTarget(f, g.ID) && !isStoppedByFilter(f, g)
+}
+
+func runsOnTarget(f *flow.Flow, group string) bool {
+	return f.Dst.GroupHasMembers(group) || residence.Of(f, group).Home.Includes(residence.OnTarget)
 }
 
 type sinkGroups struct{ excluded excludedGroups }

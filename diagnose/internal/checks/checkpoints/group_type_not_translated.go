@@ -17,12 +17,13 @@ var typeNotTranslated = check.Check{
 }.OnFlow(findShareAndStreamsGroups)
 
 // findShareAndStreamsGroups reports share and streams groups. MirrorMaker 2 lists only consumer groups, so it never sees them.
+// It leaves those that need a decision to findUnprotectedTypes.
 func findShareAndStreamsGroups(f *flow.Flow) check.Problem {
 	var unlisted []*snapshot.Group
 	groups := f.Src.Groups().OrZero()
 	for i := range groups {
 		g := &groups[i]
-		if g.IsShareOrStreams() && f.IsGroupSelected(g.ID) && !f.GroupFilterDecision(g.ID).IsExcluded() {
+		if isUnlistedType(f, g) && !needsProtection(f, g) {
 			unlisted = append(unlisted, g)
 		}
 	}
@@ -30,6 +31,10 @@ func findShareAndStreamsGroups(f *flow.Flow) check.Problem {
 		return nil
 	}
 	return shareAndStreamsGroups{flow: f, groups: unlisted}
+}
+
+func isUnlistedType(f *flow.Flow, g *snapshot.Group) bool {
+	return g.IsShareOrStreams() && f.IsGroupSelected(g.ID) && !f.GroupFilterDecision(g.ID).IsExcluded()
 }
 
 // shareAndStreamsGroups are the share and streams groups on the source that the group filter does not exclude.
