@@ -58,8 +58,8 @@ func (s *score) writeByAccess(w io.Writer) {
 			fmt.Fprintf(w, "%s\t%s\t%s\n", a, kind, entry(s.byAccess, accessAndInput{a, kind}))
 		}
 	}
-	fmt.Fprintf(w, "\nIn %d estates, only unreadable records would show a harm. Of those, %d have exit code 0 beside it, which is not counted as false: %v\n",
-		s.withUnseenHarm, len(s.passedUnseen), s.passedUnseen)
+	fmt.Fprintf(w, "\nIn %d estates, only unreadable records would show a harm. ", s.withUnseenHarm)
+	fmt.Fprintf(w, "Of those, %d have exit code 0 beside it, which is not counted as false: %v\n", len(s.passedUnseen), s.passedUnseen)
 }
 
 func TestHarmThatOnlyUnreadableRecordsShowIsNoFalseExitCode0(t *testing.T) {
