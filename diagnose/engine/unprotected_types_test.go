@@ -18,7 +18,6 @@ func withRunningGroup(t *testing.T, kind kafka.GroupType, topic string) *snapsho
 		State: snapshot.KnownFact(kafka.StateStable), Members: snapshot.KnownFact([]snapshot.Member{{ClientID: "app"}}),
 	}
 	if kind == kafka.TypeShare {
-		g.Offsets = snapshot.AbsentFact[[]snapshot.CommittedOffset]()
 		g.SharePositions = snapshot.KnownFact([]snapshot.SharePosition{{Topic: topic}})
 	} else {
 		g.Offsets = snapshot.KnownFact([]snapshot.CommittedOffset{{Topic: topic, Offset: 150}})
@@ -65,5 +64,15 @@ func TestRunningShareOrStreamsGroupGetsAQuestion(t *testing.T) {
 		stopped := &s.Clusters[0].Groups.OrZero()[1]
 		stopped.State, stopped.Members = snapshot.KnownFact(kafka.StateEmpty), snapshot.KnownFact([]snapshot.Member{})
 		wantVerdict(t, name+", stopped", s, finding.VerdictHealthy)
+	}
+}
+
+func TestSavedStreamsGroupMayBeTheOnlyOne(t *testing.T) {
+	s := withRunningGroup(t, kafka.TypeStreams, "orders")
+	s.Scope.Groups = []string{"stats"}
+	wantVerdict(t, "not saved", s, finding.VerdictUnknown)
+	saveOffsetOfStats(s, flows.Minute)
+	if r := wantVerdict(t, "saved", s, finding.VerdictHealthy); r.IsInconclusive() {
+		t.Errorf("inconclusive: %+v", r.Stages)
 	}
 }

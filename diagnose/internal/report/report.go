@@ -82,7 +82,7 @@ func addFlow(r *finding.Report, f causes.Flow) {
 // summarize writes the headline, and what it would otherwise promise too much about.
 func summarize(model *flow.Model, r *finding.Report) {
 	excludedGroups := lists.FlatMap(model.Flows, selection.ExcludedConsumers)
-	summarizeOutcomes(r, model.MaxDuplicates())
+	summarizeOutcomes(model, r, model.MaxDuplicates())
 	nameExclusions(r, topicsExcludedOnPurpose(model), excludedGroups)
 	namePossibleLoss(model, r)
 	nameFlowPurposes(model, r)

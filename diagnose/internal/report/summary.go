@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/checkpoints"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -17,13 +18,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
-func summarizeOutcomes(r *finding.Report, budget int64) {
+func summarizeOutcomes(model *flow.Model, r *finding.Report, budget int64) {
 	s, groups := &r.Summary, outcome.WorstOfEachGroup(r.Groups)
 	s.MaxDuplicates, s.ExpectedGroups, s.OutOfScopeGroups = budget, len(groups), countOutOfScope(r)
 	if len(r.Groups) == 0 {
 		headline := "no group was checked, so the outcome of a failover is unknown"
 		if hasAcceptedRow(r) {
 			headline = "no group was checked beyond those whose findings are ignored"
+		} else if hasAnsweredType(model) {
+			headline = "there are only share or streams groups, and each is saved in the state file or ignored"
 		}
 		setSummary(s, headline, "; ", exclusionsText(r))
 		return
@@ -243,7 +246,7 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
 		return true
 	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
-		return hasAcceptedRow(r)
+		return hasAcceptedRow(r) || hasAnsweredType(model)
 	case outcome.Rank(s.Outcome) > outcome.Rank(finding.OutcomeDuplicates): // those have their warning
 		return false
 	case r.PastedInputs.IsOffline(): // pasted output cannot show progress, so a pending partition does not count as healthy
@@ -258,6 +261,10 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 
 func hasAcceptedRow(r *finding.Report) bool {
 	return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
+}
+
+func hasAnsweredType(model *flow.Model) bool {
+	return slices.ContainsFunc(model.Flows, checkpoints.HasAnsweredType)
 }
 
 func exclusionsText(r *finding.Report) string {

@@ -44,7 +44,7 @@ func TestSummaryText(t *testing.T) {
 			"1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2). Group ledger would skip 127 records on b"},
 	} {
 		r := &finding.Report{Groups: tc.groups}
-		summarizeOutcomes(r, flow.DefaultMaxDuplicates)
+		summarizeOutcomes(&flow.Model{}, r, flow.DefaultMaxDuplicates)
 		if s := r.Summary; s.Headline != tc.headline || s.Text != tc.text {
 			t.Errorf("got %q, %q; want %q, %q", s.Headline, s.Text, tc.headline, tc.text)
 		}

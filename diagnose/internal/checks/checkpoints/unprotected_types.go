@@ -38,15 +38,30 @@ func findUnprotectedTypes(f *flow.Flow) check.Problem {
 	return unprotectedGroups{f, unprotected}
 }
 
-// needsProtection is false for a group that has stopped, that also runs on the target, or that need not fail over.
+// needsProtection reports whether neither an ignore entry nor a current state file answers for a group in scope.
 func needsProtection(f *flow.Flow, g *snapshot.Group) bool {
-	if f.Model.IsForMove || !residence.JudgesOffsets(f) || f.Ignores(slugs.GroupTypeNotTranslated, g.ID, "") {
+	if !isTypeInScope(f, g) || f.Ignores(slugs.GroupTypeNotTranslated, g.ID, "") {
+		return false
+	}
+	isUnsaved := func(row flow.GroupPartition) bool { return !offsetbounds.HasSavedOffset(row) }
+	return !canSetOffsets(f) || hasUnreadOffsets(g) || slices.ContainsFunc(replicatedRowsOf(f, g), isUnsaved)
+}
+
+// HasAnsweredType reports whether the operator has protected or excused a running share or streams group of the flow.
+func HasAnsweredType(f *flow.Flow) bool {
+	return slices.ContainsFunc(f.Src.Groups().OrZero(), func(g snapshot.Group) bool {
+		return isUnlistedType(f, &g) && isTypeInScope(f, &g) && !needsProtection(f, &g)
+	})
+}
+
+// isTypeInScope is false for a group that has stopped, that consumes no replicated topic, or that also runs on the target.
+func isTypeInScope(f *flow.Flow, g *snapshot.Group) bool {
+	if f.Model.IsForMove || !residence.JudgesOffsets(f) {
 		return false
 	}
 	rows := replicatedRowsOf(f, g)
 	isRunning := f.Src.GroupHasMembers(g.ID) || slices.ContainsFunc(rows, outcome.StillCommits)
-	isUnsaved := func(row flow.GroupPartition) bool { return !canSetOffsets(f) || !offsetbounds.HasSavedOffset(row) }
-	return isRunning && (hasUnreadOffsets(g) || slices.ContainsFunc(rows, isUnsaved)) && !runsOnTarget(f, g.ID)
+	return isRunning && (len(rows) > 0 || hasUnreadOffsets(g)) && !runsOnTarget(f, g.ID)
 }
 
 // hasUnreadOffsets reports whether it is unknown which topics the group consumes.
