@@ -332,6 +332,7 @@ var offsetCodes = []CodeInfo{
 	{
 		Code:     codes.WouldSkipRecords,
 		Slug:     slugs.WouldSkipRecords,
+		Slugs:    []Slug{slugs.MaybeReadOnTarget},
 		Severity: Error,
 		Stage:    StageAccuracy,
 		Title:    "The target offset would skip unconsumed records",

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -88,10 +89,17 @@ func (m offsetMemory) hasSettled(f *flow.Flow, d finding.RecordDoubt) bool {
 	if d.Kind == finding.DecisiveDoubt {
 		return earlier.result != nil && now.isSameQuestion(before)
 	}
-	last := row.SyncSummary().OrZero()
-	hasPassedSurplus := last != nil && last.LastDuplicateEvent != nil &&
-		before.targetOffset <= last.LastDuplicateEvent.After.Downstream && now.targetOffset > max(before.targetOffset, last.LastDuplicateEvent.Before.Downstream)
-	return now.follows(before) && now.repeats <= before.repeats && !hasPassedSurplus
+	return now.follows(before) && now.repeats <= before.repeats && !passesLastSurplus(row, before.targetOffset, now.targetOffset)
+}
+
+// passesLastSurplus reports whether a group that advances between two target offsets passes a part of the newest surplus.
+func passesLastSurplus(row flow.GroupPartition, from, to int64) bool {
+	syncs := row.SyncSummary().OrZero()
+	if syncs == nil || syncs.LastDuplicateEvent == nil {
+		return false
+	}
+	surplus := proof.Range{Start: syncs.LastDuplicateEvent.Before.Downstream, End: syncs.LastDuplicateEvent.After.Downstream}
+	return surplus.Intersect(proof.Range{Start: from, End: to}).Len() > 0
 }
 
 // recall returns the results of a flow that hold as they are, and what remains of the harms that others have shown.

@@ -120,20 +120,14 @@ func TestPlainDiagnoseKeepsUpWithRecords(t *testing.T) {
 		name    string
 		draw    func(seed uint64) *flows.Scenario
 		estates uint64
-		most    map[breach]int // the estates that may show each. Lower them when the product does better.
 	}{
-		{"the first mix", flows.Draw, 12, map[breach]int{asksForRecords: 2}},
-		{"the second mix", flows.DrawWithPast, 20, map[breach]int{asksForRecords: 3}},
-		{"hidden losses", drawHiddenLoss, 8, map[breach]int{passesLoss: 2, asksForRecords: 2}},
+		{"the first mix", flows.Draw, 12},
+		{"the second mix", flows.DrawWithPast, 20},
+		{"hidden losses", drawHiddenLoss, 8},
 	} {
 		got := breachesOf(measure{draw: c.draw, first: 1, estates: c.estates, looking: looking{isWanted, true}}.playAll(t))
-		for _, b := range allBreaches {
-			switch n := len(got[b]); {
-			case n > c.most[b]:
-				t.Errorf("%s: %d estates, want at most %d: %s %v", c.name, n, c.most[b], b, got[b])
-			case n < c.most[b]:
-				t.Logf("%s: lower the ceiling to %d: %s", c.name, n, b)
-			}
+		if len(got) > 0 {
+			t.Errorf("%s:\n%s", c.name, got)
 		}
 	}
 }

@@ -17,7 +17,9 @@ import (
 // namePossibleLoss adds to the summary the records that a failover may lose, although nothing is known to be at fault.
 func namePossibleLoss(model *flow.Model, r *finding.Report) {
 	tool := "--records"
-	if slices.ContainsFunc(model.Flows, (*flow.Flow).HasComparedAll) {
+	if slices.ContainsFunc(model.Flows, offsetbounds.IsReadDenied) {
+		tool = "with Read on the topics, diagnose"
+	} else if slices.ContainsFunc(model.Flows, (*flow.Flow).HasComparedAll) {
 		tool = "mm2doctor compare"
 	}
 	addCaution(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")

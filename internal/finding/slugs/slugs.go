@@ -123,6 +123,7 @@ const (
 	TooManyDuplicates             Slug = "re-read-over-budget"
 	OffsetCopiedUntranslated      Slug = "offset-copied-untranslated"
 	WouldSkipRecords              Slug = "would-skip-records"
+	MaybeReadOnTarget             Slug = "maybe-read-on-target"
 	SyncTooOldToExtrapolate       Slug = "sync-too-old-to-extrapolate"
 	OffsetFromEarlierTopic        Slug = "offset-from-earlier-topic"
 	FailbackReinjects             Slug = "failback-reinjects"

@@ -1,6 +1,8 @@
 package offsetbounds
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
@@ -51,9 +53,14 @@ func MayBeSettled(row flow.GroupPartition) bool {
 	return !f.Model.IsFromPaste() && RecordComparison(row) == nil && !f.HasComparedAll() && !IsReadDenied(f)
 }
 
+var isReadDeniedCache flow.Cache[bool]
+
 // IsReadDenied reports whether a doubt of the flow is open because mm2doctor may not read the replicated topics.
 func IsReadDenied(f *flow.Flow) bool {
-	return f.DoubtReading != nil && f.DoubtReading.Stop == snapshot.GapReadDenied
+	isDenied := func(read snapshot.GapRead) bool { return read.Stop == snapshot.GapReadDenied }
+	return isReadDeniedCache.PerFlow(f, func(f *flow.Flow) bool {
+		return f.DoubtReading != nil && f.DoubtReading.Stop == snapshot.GapReadDenied || slices.ContainsFunc(f.GapReads, isDenied)
+	})
 }
 
 // AdviceToSettle returns the end of a sentence about a doubt, or "" if --records would not help.

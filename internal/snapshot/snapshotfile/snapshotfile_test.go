@@ -325,3 +325,18 @@ func TestFormatWithGroupsOnAThirdCluster(t *testing.T) {
 		t.Errorf("format %d: %+v", s.SchemaVersion, moved)
 	}
 }
+
+// The snapshot is of Kafka 4.4.0, after the source topic was recreated and compaction had removed the offset syncs of the old one.
+func TestFormatWithRecordsAtZero(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/12/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := s.Flows[0]; s.SchemaVersion != 12 || f.RecordsAtZero[0].FirstAsNew != 500 || f.DoubtReading == nil {
+		t.Errorf("format %d: %+v, %+v", s.SchemaVersion, f.RecordsAtZero, f.DoubtReading)
+	}
+}

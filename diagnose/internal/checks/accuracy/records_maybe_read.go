@@ -6,7 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -18,7 +18,8 @@ type recordsMaybeRead struct{ unconsumedBelowOffset }
 
 func (p recordsMaybeRead) Finding() *finding.Finding {
 	fd, target := p.unconsumedBelowOffset.Finding(), p.row.Flow.Target
-	fd.Title, fd.Severity, fd.Kind = "The target offset may skip records that only "+target+" has", finding.Warning, "maybe read on the target"
+	fd.Slug, fd.Severity, fd.Kind = slugs.MaybeReadOnTarget, finding.Warning, "maybe read on the target"
+	fd.Title = "The target offset may skip records that only " + target + " has"
 	fd.Cause += fmt.Sprintf(". The group has run on %s, and nothing shows whether it has read them there", target)
 	fd.Consequence = fmt.Sprintf("If it has not, a consumer that fails over skips %s.", p.obstacle.Skipped.WithNoun("record"))
 	return fd
@@ -28,7 +29,7 @@ func (p recordsMaybeRead) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	entries := lists.Map(sorted.Set(lists.Map(m.GroupPartitions(), func(row flow.GroupPartition) string { return row.Group })),
 		func(group string) finding.IgnoreEntry {
-			return finding.IgnoreEntry{Rule: codes.WouldSkipRecords.String(), Flow: f.Name(), Group: group, Topic: p.row.Topic, Reason: "read-there"}
+			return finding.IgnoreEntry{Rule: string(slugs.MaybeReadOnTarget), Flow: f.Name(), Group: group, Topic: p.row.Topic, Reason: "read-there"}
 		})
 	accept := fmt.Sprintf("Has the group read these records on %s? If so, add to .mm2doctor.yaml: %s.", f.Target, finding.IgnoreLine(entries...))
 	rewinds := p.unconsumedBelowOffset.Fixes(m)

@@ -146,7 +146,7 @@ func (p droppedRecords) Finding() *finding.Finding {
 		}
 		return fd
 	}
-	fd.Severity = finding.Warning
+	fd.Severity, fd.Title = finding.Warning, "Records in the middle of {topic} may have been dropped"
 	fd.Consequence = "Unconsumed records may be missing on " + f.Target + ". The gap in the offsets may also hold " +
 		"only transaction markers or consumed records. Run mm2doctor compare to find out."
 	return fd

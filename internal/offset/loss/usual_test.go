@@ -1,0 +1,67 @@
+package loss
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// amongTransactions returns 1,000 transactions of 100 records, by their first and last offset sync and the tracked holes. The
+// transaction at an index also lacks a number of records.
+func amongTransactions(lacking map[int]int64) Evidence {
+	var tracker Tracker
+	var last syncstore.Sync
+	for i := range 1000 {
+		next := syncstore.Sync{Upstream: last.Upstream + 101 + lacking[i], Downstream: last.Downstream + 100}
+		tracker.Add(last, next)
+		last = next
+	}
+	e := evidenceOf(Markers, 0, 0, last.Upstream, last.Downstream)
+	e.Tracked = tracker.Holes
+	return e
+}
+
+func TestTrackerKeepsTheMostUnusualSmallHoles(t *testing.T) {
+	lacking := map[int]int64{2: 60}
+	if tracked := amongTransactions(nil).Tracked; len(tracked) != 0 {
+		t.Errorf("among equal holes: %v", tracked)
+	}
+	for i := 100; i < 200; i++ {
+		lacking[i] = 6
+	}
+	if tracked := amongTransactions(lacking).Tracked; len(tracked) != maxSmall || tracked[0].Size() != 61 {
+		t.Errorf("among others that stand out: %v", tracked)
+	}
+}
+
+func TestHoleThatStandsOutIsReadFirst(t *testing.T) {
+	e := amongTransactions(map[int]int64{500: 60})
+	e.ToleratesErrors = true
+	if got := Find(e).Suspicion(0, 0); got.Doubt != MayBeDropped || !got.IsUrgent {
+		t.Errorf("got %+v", got)
+	}
+	var read []proof.Range
+	withOneMarker := func(from, to int64) (int64, int64, bool) {
+		read = append(read, proof.Range{Start: from, End: to})
+		return to - from - 1, to, true
+	}
+	holes := Find(e).Settle(Reading{Count: withOneMarker, Log: e.Source, Depth: OnlyUrgent})
+	if got := holes.MissingFrom(0).Min; got != 60 || len(read) != 1 || read[0] != (proof.Range{Start: 50_500, End: 50_661}) {
+		t.Errorf("%d records are missing, after reading %v", got, read)
+	}
+}
+
+func TestAbortedTransactionMakesThoseLikeItOrdinary(t *testing.T) {
+	e := amongTransactions(map[int]int64{100: 60, 200: 50, 300: 70})
+	e.Excuse, e.ToleratesErrors = Aborts, true
+	reads := 0
+	withReplicasOnly := func(_, to int64) (int64, int64, bool) {
+		reads++
+		return 100, to, true
+	}
+	holes := Find(e).Settle(Reading{Count: withReplicasOnly, Log: e.Source, Depth: OnlyUrgent})
+	if got := holes.Suspicion(0, 0); reads != 1 || got.Doubt != AmongMarkers {
+		t.Errorf("%+v after %d reads", got, reads)
+	}
+}
