@@ -56,12 +56,25 @@ func RecordsPassedOver(row flow.GroupPartition, b *Bounds) PassedOver {
 // why describes the problem. It is empty if there are no such records, or if the target has enough offsets for all of
 // them after the group's exactly translated offset. missing is set only if the target has too few offsets, and
 // compaction, transactions and transforms cannot explain that.
+//
+// If a checkpoint vouches for the group's offset, replication had begun earlier. Compared records then count only if they show
+// a loss, since reading more must not make a doubt of markers.
 func checkRecordsBeforeStart(row flow.GroupPartition, b *Bounds) (missing *finding.CountRange, why string) {
+	if missing, why = compareWithStart(row, b); why == "" || missing != nil {
+		return missing, why
+	}
+	if byOffsets := withoutComparison(row, b.SourceOffset); byOffsets.lowKnown && !byOffsets.isOnlyConfirmed {
+		return nil, ""
+	}
+	return nil, why
+}
+
+func compareWithStart(row flow.GroupPartition, b *Bounds) (missing *finding.CountRange, why string) {
 	f := row.Flow
 	from := max(b.SourceOffset, row.SourcePartition().ValueOr(snapshot.Partition{}).Start.ValueOr(0))
 	start, ok := replicationStart(row)
 	compared := RecordComparison(row)
-	if !ok || from >= start.Upstream || compared == nil && b.lowKnown && !b.isOnlyConfirmed {
+	if !ok || from >= start.Upstream {
 		return nil, ""
 	}
 	why = fmt.Sprintf("it has yet to consume offsets %d to %d of %s-%d, and %s has no offset sync for them",
