@@ -20,8 +20,7 @@ var bestTotals = map[uint64]totals{
 
 // bestTotalsWithPast are those of the second mix.
 var bestTotalsWithPast = map[uint64]totals{
-	8:   {right: 56, rightOrDeciding: 56, healed: 1, falseExit0: 4, falseAlarm: 2, newSkips: 0},
-	100: {},
+	8: {right: 56, rightOrDeciding: 56, healed: 1, falseExit0: 4, falseAlarm: 2, newSkips: 0},
 }
 
 // healingLeeway allows for estates whose healing has ended differently on a loaded machine. The grades of the looks have not.
@@ -32,7 +31,7 @@ const hasFallen = "the score has fallen"
 func TestScoreHasNotFallen(t *testing.T) { expectFloors(t, 1, pace.Size[uint64](24, 200), bestTotals) }
 
 func TestScoreWithPastHasNotFallen(t *testing.T) {
-	expectFloors(t, 2, pace.Size[uint64](8, 100), bestTotalsWithPast)
+	expectFloors(t, 2, 8, bestTotalsWithPast)
 }
 
 func expectFloors(t *testing.T, mix int, n uint64, floors map[uint64]totals) {

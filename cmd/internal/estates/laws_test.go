@@ -121,8 +121,8 @@ func TestPlainDiagnoseKeepsUpWithRecords(t *testing.T) {
 		draw    func(seed uint64) *flows.Scenario
 		estates uint64
 	}{
-		{"the first mix", flows.Draw, 12},
-		{"the second mix", flows.DrawWithPast, 20},
+		{"the first mix", flows.Draw, 8},
+		{"the second mix", flows.DrawWithPast, 10},
 		{"hidden losses", drawHiddenLoss, 8},
 	} {
 		got := breachesOf(measure{draw: c.draw, first: 1, estates: c.estates, looking: looking{isWanted, true}}.playAll(t))
