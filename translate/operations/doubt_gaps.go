@@ -76,7 +76,7 @@ func (r *DoubtReader) settleGaps(ctx context.Context, s *session.Session, partit
 	count(doubtPass{}, at(loss.OnlyUrgent), isUrgent)
 
 	// One long hole must not keep all other partitions from being looked at, so the first sample gets half.
-	sample := doubtPass{samples: &r.budget.gapSamples, maxBytes: sampleBytes / 2, maxTime: gapSampleTime}
+	sample := doubtPass{samples: &r.budget.gapSamples, maxBytes: sampleBytes / 2}
 	count(sample, at(loss.Suspects), func(p *gappedPartition) bool { return p.suspicion.Doubt > loss.AmongMarkers })
 	sample.maxBytes = 0
 	count(sample, r.depthOfSample, (*gappedPartition).hasDoubt)

@@ -92,6 +92,21 @@ func (m offsetMemory) hasSettled(f *flow.Flow, d finding.RecordDoubt) bool {
 	return now.follows(before) && now.repeats <= before.repeats && !passesLastSurplus(row, before.targetOffset, now.targetOffset)
 }
 
+// lossesToRecount returns the groups that lacked records, and have advanced since. Only a new translation shows whether they
+// have passed those records.
+func (m offsetMemory) lossesToRecount(f *flow.Flow) (doubts []finding.RecordDoubt) {
+	for key, earlier := range m {
+		if key.flow != f.Name() || earlier.result == nil || earlier.result.Absent.Total().Min == 0 {
+			continue
+		}
+		if now := offsetStateOf(rowOf(f, key.comparisonKey)); now.follows(earlier.state) && !now.isSameQuestion(earlier.state) {
+			doubt := finding.RecordDoubt{Flow: key.flow, Group: key.group, Topic: key.Topic, Partition: key.Partition, Kind: finding.DecisiveDoubt}
+			doubts = append(doubts, doubt)
+		}
+	}
+	return doubts
+}
+
 // passesLastSurplus reports whether a group that advances between two target offsets passes a part of the newest surplus.
 func passesLastSurplus(row flow.GroupPartition, from, to int64) bool {
 	syncs := row.SyncSummary().OrZero()
@@ -113,7 +128,7 @@ func (m offsetMemory) recall(f *flow.Flow) map[comparisonKey]snapshot.RecordComp
 		case now.isSameQuestion(earlier.state):
 			results[key.comparisonKey] = *earlier.result
 		case now.follows(earlier.state):
-			if harm := harmAt(now, *earlier.result); harm.TargetOnly != nil || harm.Absent.Total().Min > 0 {
+			if harm := harmAt(now, *earlier.result); harm.TargetOnly != nil || showsHarm(*earlier.result) && harm.Absent.Total().Max > 0 {
 				results[key.comparisonKey] = harm
 			}
 		}

@@ -21,8 +21,8 @@ import (
 const (
 	// maxSampledOffsetPartitions is about as many as the samples' budget can serve. Each further one would only cost requests.
 	maxSampledOffsetPartitions = 48
-	// proofBytes is how much of the ranges that nothing speaks against a pass may compare. A doubt is elsewhere, but records that
-	// look alike are found only that way.
+	// proofBytes is how much a first attempt compares of the ranges that nothing speaks against. A doubt is elsewhere, but records
+	// that look alike are found only that way.
 	proofBytes = 512 << 10
 )
 
@@ -50,22 +50,38 @@ func (r *DoubtReader) CompareOffsets(ctx context.Context, s *session.Session, sn
 	return ctx.Err()
 }
 
-func (r *DoubtReader) compareAll(ctx context.Context, s *session.Session, flows []*doubtfulFlow) error {
-	for _, pass := range []doubtPass{{}, {samples: &r.budget.offsetSamples}, {}} { // the last is for the samples that have found a harm
+// compareAll takes one kind of doubt at a time from all flows, since the partitions of one pass have equal shares.
+func (r *DoubtReader) compareAll(ctx context.Context, s *session.Session, flows []*doubtfulFlow) (err error) {
+	compare := func(a attempt, doubtsOf func(*doubtfulFlow) []finding.RecordDoubt) {
 		for _, f := range flows {
-			if err := r.compare(ctx, s, f, pass); err != nil {
-				return err
+			if doubts := doubtsOf(f); len(doubts) > 0 && err == nil {
+				err = r.compare(ctx, s, f, doubts, a)
 			}
 		}
 	}
-	return nil
+	compare(firstAttempt, func(f *doubtfulFlow) []finding.RecordDoubt { return f.decisive })
+	for kind := finding.DeficitAhead; kind > finding.NoRecordDoubt; kind-- {
+		compare(sampleAttempt, func(f *doubtfulFlow) []finding.RecordDoubt { return f.takeSample(kind) })
+	}
+	compare(lastAttempt, func(f *doubtfulFlow) []finding.RecordDoubt { return f.retried })
+	return err
 }
+
+// attempt says how much the offsets of one pass may read.
+type attempt int
+
+const (
+	sampleAttempt attempt = iota // within the samples' budget
+	firstAttempt                 // within the whole budget, and proofBytes
+	lastAttempt                  // within the whole budget
+)
 
 // doubtfulFlow has the doubts of one flow, and the results so far.
 type doubtfulFlow struct {
 	*flow.Flow
 	hasDoubts         bool
-	decisive, sampled []finding.RecordDoubt // not read yet, the most unusual first
+	decisive, sampled []finding.RecordDoubt // not read yet, the largest first
+	retried           []finding.RecordDoubt // those that need more than their first attempt was allowed
 	results           map[comparisonKey]snapshot.RecordComparison
 	stop              snapshot.GapReadStop
 }
@@ -81,62 +97,57 @@ func keyOfComparison(c snapshot.RecordComparison) comparisonKey {
 // newDoubtfulFlow leaves out the doubts that --records or an earlier diagnosis has dealt with.
 func (r *DoubtReader) newDoubtfulFlow(view *flow.Flow, doubts []finding.RecordDoubt) *doubtfulFlow {
 	f := &doubtfulFlow{Flow: view, results: r.offsets.recall(view)}
-	isCompared := lists.SetOf(view.RecordComparisons, keyOfComparison)
-	for _, d := range doubts {
+	isTaken := lists.SetOf(view.RecordComparisons, keyOfComparison)
+	for _, d := range slices.Concat(r.offsets.lossesToRecount(view), doubts) {
 		if d.Flow != view.Name() {
 			continue
 		}
 		switch f.hasDoubts = true; {
-		case isCompared[keyOfDoubt(d)], r.offsets.hasSettled(view, d):
+		case isTaken[keyOfDoubt(d)], r.offsets.hasSettled(view, d):
 		case d.Kind == finding.DecisiveDoubt:
-			f.decisive = append(f.decisive, d)
+			f.decisive, isTaken[keyOfDoubt(d)] = append(f.decisive, d), true
 		default:
 			f.sampled = append(f.sampled, d)
 		}
 	}
-	slices.SortStableFunc(f.sampled, func(a, b finding.RecordDoubt) int {
-		return cmp.Or(cmp.Compare(b.Kind, a.Kind), cmp.Compare(b.Offsets, a.Offsets))
-	})
+	slices.SortStableFunc(f.sampled, func(a, b finding.RecordDoubt) int { return cmp.Compare(b.Offsets, a.Offsets) })
 	if r.IsForbidden {
 		f.stop = snapshot.GapReadForbidden
 	}
 	return f
 }
 
-// takeDoubts returns those for a pass, and removes them from the flow.
-func (f *doubtfulFlow) takeDoubts(pass doubtPass) (taken []finding.RecordDoubt) {
-	if pass.samples == nil {
-		taken, f.decisive = f.decisive, nil
-		return taken
-	}
-	// The most unusual kind gets a pass of its own, since the partitions of one pass have equal shares.
+// takeSample chooses the partitions with the largest doubts of a kind. It returns all their doubts, and removes them from the flow.
+func (f *doubtfulFlow) takeSample(kind finding.RecordDoubtKind) []finding.RecordDoubt {
 	partitions := map[kafka.TopicPartition]bool{}
 	for _, d := range f.sampled {
-		if d.Kind == f.sampled[0].Kind && len(partitions) < maxSampledOffsetPartitions {
+		if d.Kind == kind && len(partitions) < maxSampledOffsetPartitions {
 			partitions[keyOfDoubt(d).TopicPartition] = true
 		}
 	}
 	isTaken := func(d finding.RecordDoubt) bool { return partitions[keyOfDoubt(d).TopicPartition] }
-	taken = lists.Filter(f.sampled, isTaken)
-	f.sampled = slices.DeleteFunc(f.sampled, func(d finding.RecordDoubt) bool { return isTaken(d) || d.Kind == taken[0].Kind })
+	taken := lists.Filter(f.sampled, isTaken)
+	f.sampled = slices.DeleteFunc(f.sampled, isTaken)
 	return taken
 }
 
-func (r *DoubtReader) compare(ctx context.Context, s *session.Session, f *doubtfulFlow, pass doubtPass) (err error) {
-	for doubts := f.takeDoubts(pass); len(doubts) > 0 && err == nil; doubts = f.takeDoubts(pass) {
-		hasBudget := r.read(ctx, s, pass, func(ctx context.Context, o fetch.Options) (stats fetch.Stats) {
-			stats, err = r.translate(ctx, s, f, doubts, o)
-			return stats
-		})
-		if !hasBudget && pass.samples == nil {
-			f.stop = cmp.Or(f.stop, snapshot.GapReadOverLimit)
-		}
+func (r *DoubtReader) compare(ctx context.Context, s *session.Session, f *doubtfulFlow, doubts []finding.RecordDoubt, a attempt) (err error) {
+	var pass doubtPass
+	if a == sampleAttempt {
+		pass.samples = &r.budget.offsetSamples
+	}
+	hasBudget := r.read(ctx, s, pass, func(ctx context.Context, o fetch.Options) (stats fetch.Stats) {
+		stats, err = r.translate(ctx, s, f, doubts, a, o)
+		return stats
+	})
+	if !hasBudget && a != sampleAttempt {
+		f.stop = cmp.Or(f.stop, snapshot.GapReadOverLimit)
 	}
 	return err
 }
 
 func (r *DoubtReader) translate(
-	ctx context.Context, s *session.Session, f *doubtfulFlow, doubts []finding.RecordDoubt, o fetch.Options,
+	ctx context.Context, s *session.Session, f *doubtfulFlow, doubts []finding.RecordDoubt, a attempt, o fetch.Options,
 ) (fetch.Stats, error) {
 	byKey := map[comparisonKey]finding.RecordDoubt{}
 	for _, d := range doubts {
@@ -154,34 +165,39 @@ func (r *DoubtReader) translate(
 	requests = slices.DeleteFunc(requests, func(x planner.TranslationRequest) bool { _, isWanted := byKey[keyOf(&x)]; return !isWanted })
 
 	o.Ledgers, o.CountedHoles = r.Comparer.optionsFor(f.Name(), f.Dst).Ledgers, countedHolesOf(f.Flow)
-	o.ComparisonBytes = new(atomic.Int64)
-	o.ComparisonBytes.Store(proofBytes)
+	if a != lastAttempt {
+		o.ComparisonBytes = new(atomic.Int64)
+		o.ComparisonBytes.Store(proofBytes)
+	}
 	answers, stats := translateOrExplain(ctx, s, requests, o)
 	for i, result := range planner.ToRecordComparisons(requests, answers) {
-		r.take(f, byKey[keyOf(&requests[i])], &answers[i], result)
+		r.take(f, byKey[keyOf(&requests[i])], a, &answers[i], result)
 	}
 	return stats, nil
 }
 
-// take keeps a result that is finished, or that shows a harm for certain. Any other leaves the verdict as the offsets have it.
-func (r *DoubtReader) take(f *doubtfulFlow, d finding.RecordDoubt, answer *planner.TranslationResult, result snapshot.RecordComparison) {
-	isDecisive, isFinished := d.Kind == finding.DecisiveDoubt, answer.Failure == nil && !answer.OverBudget && answer.Target != nil
-	mayShowHarm := result.TargetOnly != nil || result.Absent.Total().Max > 0 && d.Kind == finding.DeficitAhead
-	if isFinished || showsHarm(result) {
+// take keeps a result that answers its doubt, or that shows a harm for certain. Any other leaves the verdict as the offsets have it.
+// An exact offset is an answer even if the log below it was not all compared.
+func (r *DoubtReader) take(
+	f *doubtfulFlow, d finding.RecordDoubt, a attempt, answer *planner.TranslationResult, result snapshot.RecordComparison,
+) {
+	wasRead := answer.Failure == nil && answer.Target != nil
+	isAnswer := wasRead && !answer.OverBudget && (result.Exact || answer.UnreadBytes == 0)
+	if isAnswer || showsHarm(result) {
 		f.results[keyOfDoubt(d)] = result
 		r.offsets.keep(f.Flow, d, &result)
-	} else if !isDecisive && answer.RecordMatch != nil {
+	} else if a == sampleAttempt && answer.RecordMatch != nil {
 		r.offsets.keep(f.Flow, d, nil)
 	}
+	mayShowHarm := result.TargetOnly != nil || showsHarm(result) || result.Absent.Total().Max > 0 && d.Kind == finding.DeficitAhead
 	switch {
-	case isFinished:
-	case answer.Failure != nil && (isDecisive || answer.Failure.Denied):
+	case isAnswer:
+	case answer.Failure != nil && (a != sampleAttempt || answer.Failure.Denied):
 		f.stop = stopOf(answer.Failure)
-	case isDecisive:
+	case a == lastAttempt:
 		f.stop = cmp.Or(f.stop, snapshot.GapReadOverLimit)
-	case mayShowHarm || showsHarm(result):
-		d.Kind = finding.DecisiveDoubt
-		f.decisive = append(f.decisive, d)
+	case a == firstAttempt || mayShowHarm:
+		f.retried = append(f.retried, d)
 	}
 }
 

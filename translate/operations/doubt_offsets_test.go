@@ -65,6 +65,7 @@ func TestRecordsSettleTheDoubtsAboutAnOffset(t *testing.T) {
 		}, "", ""},
 		"a loss that the checkpoint shows":      {"", func(e *estate) { droppedLongAgo(e, 607) }, "misses 64 to 750", "misses 500"},
 		"a loss that a coarse checkpoint hides": {readCommitted, func(e *estate) { droppedLongAgo(e, 1) }, "", "misses 500"},
+		"a loss, or an aborted transaction":     {readCommitted, func(e *estate) { droppedLongAgo(e, 607) }, "unknown", "misses 500"},
 		"below the oldest offset sync": {"", func(e *estate) {
 			e.replicateWithoutSyncs("orders", 900)
 			e.replicate("orders", 100)
@@ -110,6 +111,27 @@ func TestServiceRemembersTargetOnlyRecordsWhileTheGroupAdvances(t *testing.T) {
 	e.deleteBefore(e.onTarget, "a.orders", 1200)
 	if got := harmOf(e.snapshot(watch)); got != "" {
 		t.Errorf("the target has deleted those records: %q", got)
+	}
+}
+
+func TestServiceKeepsALossUntilTheGroupHasPassedIt(t *testing.T) {
+	e := newEstate(t, syncsGroups+readCommitted)
+	e.create("orders")
+	e.transact("orders", 1, kgo.TryAbort, false)
+	e.recordAge = -time.Second
+	e.replicateWithoutSyncs("orders", 700)
+	e.drop("orders", 50)
+	e.replicateWithoutSyncs("orders", 200)
+	e.replicate("orders", 100)
+	watch := service()
+	for _, c := range []struct {
+		commit int64
+		want   string
+	}{{100, "misses 50"}, {400, "misses 50"}, {800, ""}} {
+		e.syncGroup("audit", "orders", c.commit, 1)
+		if got := harmOf(e.snapshot(watch)); got != c.want {
+			t.Errorf("at offset %d: %q, want %q", c.commit, got, c.want)
+		}
 	}
 }
 

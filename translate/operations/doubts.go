@@ -36,68 +36,96 @@ const (
 	// sampleBytes is for the gaps of one diagnosis, and again for its offsets.
 	sampleBytes        = 3 << 19
 	sampleBytesPerHour = 8 << 20
-	// gapSampleTime leaves time for the offsets, which come later.
-	gapSampleTime = 2 * time.Second
+	// gapSampleTime is for each diagnosis. It leaves time for the offsets, which come later.
+	gapSampleTime = 4 * time.Second
 )
 
 // doubtBudget has what is left. A run that is shorter than an hour thus has one budget, also with --wait.
 type doubtBudget struct {
 	renewedAtMs               int64
-	bytes                     int64
-	time                      time.Duration
-	gapSamples, offsetSamples sampleBudget
+	all                       allowance
+	gapSamples, offsetSamples allowance
+	// askedFor has what a diagnosis has used of the budget of --records.
+	askedFor fetch.ReadBudget
 }
 
-type sampleBudget struct{ ofHour, ofDiagnosis int64 }
+// allowance is what is left of one part of the budget.
+type allowance struct {
+	ofHour, ofDiagnosis int64 // bytes
+	time                time.Duration
+}
 
-func (b *sampleBudget) left() int64 { return min(b.ofHour, b.ofDiagnosis) }
+func (a *allowance) limit(b fetch.ReadBudget) fetch.ReadBudget {
+	return fetch.ReadBudget{Bytes: min(b.Bytes, a.ofHour, a.ofDiagnosis), Time: min(b.Time, a.time)}
+}
+
+func (a *allowance) charge(used fetch.ReadBudget) {
+	a.ofHour, a.ofDiagnosis, a.time = a.ofHour-used.Bytes, a.ofDiagnosis-used.Bytes, a.time-used.Time
+}
 
 func (b *doubtBudget) renewHourly(nowMs int64) {
 	if b.renewedAtMs != 0 && nowMs-b.renewedAtMs < time.Hour.Milliseconds() {
 		return
 	}
-	b.renewedAtMs, b.bytes = nowMs, doubtBytesPerHour
-	b.gapSamples.ofHour, b.offsetSamples.ofHour = sampleBytesPerHour, sampleBytesPerHour
+	b.renewedAtMs = nowMs
+	b.all.ofHour, b.gapSamples.ofHour, b.offsetSamples.ofHour = doubtBytesPerHour, sampleBytesPerHour, sampleBytesPerHour
 	b.beginDiagnosis()
 }
 
 func (b *doubtBudget) beginDiagnosis() {
-	b.time, b.gapSamples.ofDiagnosis, b.offsetSamples.ofDiagnosis = doubtTime, sampleBytes, sampleBytes
+	b.all.ofDiagnosis, b.all.time = doubtBytesPerHour, doubtTime
+	b.gapSamples.ofDiagnosis, b.gapSamples.time = sampleBytes, gapSampleTime
+	b.offsetSamples.ofDiagnosis, b.offsetSamples.time = sampleBytes, doubtTime
+	b.askedFor = fetch.ReadBudget{}
 }
 
 // doubtPass is one call of the reader.
 type doubtPass struct {
-	samples  *sampleBudget // nil for decisive doubts
-	maxBytes int64         // of the samples' budget; 0 for all that is left
-	maxTime  time.Duration // 0 for all that is left
+	samples  *allowance // nil for decisive doubts
+	maxBytes int64      // 0 for all that is left
 }
 
+type fetchFunc func(context.Context, fetch.Options) fetch.Stats
+
 // read calls fetchWith within what the budget has left for a pass, and charges it. It reports false if nothing is left.
-func (r *DoubtReader) read(
-	ctx context.Context, s *session.Session, pass doubtPass, fetchWith func(context.Context, fetch.Options) fetch.Stats,
-) bool {
-	reading, cancel := s.ContextWithDeadline(ctx)
+func (r *DoubtReader) read(ctx context.Context, s *session.Session, pass doubtPass, fetchWith fetchFunc) bool {
+	ctx, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	if r.IsAskedFor && pass.samples == nil {
-		fetchWith(reading, fetch.Options{CompareRecords: true, Budget: r.Comparer.Budget, Progress: s.Progress})
-		return true
+		return r.readAsAsked(ctx, s, fetchWith)
 	}
-	limit := fetch.ReadBudget{Bytes: r.budget.bytes, Time: r.budget.time}
+	limit := r.budget.all.limit(fetch.ReadBudget{Bytes: cmp.Or(pass.maxBytes, doubtBytesPerHour), Time: doubtTime})
 	if pass.samples != nil {
-		limit.Bytes = min(limit.Bytes, pass.samples.left(), cmp.Or(pass.maxBytes, limit.Bytes))
+		limit = pass.samples.limit(limit)
 	}
-	limit.Time = min(limit.Time, cmp.Or(pass.maxTime, limit.Time))
-	if limit.Bytes < doubtPageBytes || limit.Time <= 0 || reading.Err() != nil {
+	if limit.Bytes < doubtPageBytes || limit.Time <= 0 || ctx.Err() != nil {
 		return false
 	}
-	begun := time.Now()
-	stats := fetchWith(reading, fetch.Options{CompareRecords: true, Budget: limit, PageBytes: doubtPageBytes, Unasked: &r.unasked})
-	r.budget.time -= time.Since(begun)
-	for _, used := range stats.UsageByCluster {
-		r.budget.bytes -= used.Bytes
-		if pass.samples != nil {
-			pass.samples.ofHour, pass.samples.ofDiagnosis = pass.samples.ofHour-used.Bytes, pass.samples.ofDiagnosis-used.Bytes
-		}
+	used := measure(ctx, fetch.Options{CompareRecords: true, Budget: limit, PageBytes: doubtPageBytes, Unasked: &r.unasked}, fetchWith)
+	if r.budget.all.charge(used); pass.samples != nil {
+		pass.samples.charge(used)
 	}
 	return true
+}
+
+// readAsAsked lets all passes of a diagnosis share --read-budget, in which a limit of 0 is none.
+func (r *DoubtReader) readAsAsked(ctx context.Context, s *session.Session, fetchWith fetchFunc) bool {
+	limit, spent := r.Comparer.Budget, &r.budget.askedFor
+	if limit.Bytes > 0 && spent.Bytes >= limit.Bytes || limit.Time > 0 && spent.Time >= limit.Time {
+		return false
+	}
+	limit.Bytes, limit.Time = max(0, limit.Bytes-spent.Bytes), max(0, limit.Time-spent.Time)
+	used := measure(ctx, fetch.Options{CompareRecords: true, Budget: limit, Progress: s.Progress}, fetchWith)
+	spent.Bytes, spent.Time = spent.Bytes+used.Bytes, spent.Time+used.Time
+	return true
+}
+
+// measure returns the bytes and the time that a call has used.
+func measure(ctx context.Context, o fetch.Options, fetchWith fetchFunc) (used fetch.ReadBudget) {
+	begun := time.Now()
+	for _, ofCluster := range fetchWith(ctx, o).UsageByCluster {
+		used.Bytes += ofCluster.Bytes
+	}
+	used.Time = time.Since(begun)
+	return used
 }

@@ -60,6 +60,9 @@ func doubtOfReplicated(row causes.Row) (kind finding.RecordDoubtKind, offsets in
 	if kind, _ = doubtAboutDuplicates(row); kind == finding.NoRecordDoubt {
 		kind, offsets = offsetbounds.DoubtAboutRecords(partition)
 	}
+	if kind == finding.NoRecordDoubt && resume.HasOpenDoubt() && offsetbounds.AbsentRecords(partition).Deleted.Max > 0 {
+		kind = finding.UnvouchedOffset // the target may have deleted its next records
+	}
 	if resume.TargetOffset == nil || offsetbounds.IsTargetOffsetProved(partition) {
 		return kind, offsets
 	}
@@ -72,20 +75,20 @@ func doubtOfReplicated(row causes.Row) (kind finding.RecordDoubtKind, offsets in
 	return kind, offsets
 }
 
-// describeUnvouchedOffsets names the groups below the oldest offset sync whose records a live run has not compared.
-func describeUnvouchedOffsets(model *flow.Model, r *finding.Report) []string {
+// describeUnreadDoubts names the groups whose records a live run has not compared. A surplus has a caution of its own.
+func describeUnreadDoubts(model *flow.Model, r *finding.Report) []string {
 	wasLive := map[string]bool{}
 	for _, f := range model.Flows {
 		wasLive[f.Name()] = f.DoubtReading != nil
 	}
 	var groups []string
 	for _, doubt := range r.Doubts {
-		if isUnvouched := doubt.Kind == finding.UnvouchedOffset || doubt.Kind == finding.DeficitAhead; isUnvouched && wasLive[doubt.Flow] {
+		if doubt.Kind != finding.PassedSurplus && wasLive[doubt.Flow] {
 			groups = append(groups, doubt.Group)
 		}
 	}
 	if len(groups) == 0 {
 		return nil
 	}
-	return []string{"records older than the offset syncs, for " + flow.JoinTruncated(sorted.Set(groups), 2)}
+	return []string{"records in doubt for " + flow.JoinTruncated(sorted.Set(groups), 2)}
 }

@@ -88,7 +88,7 @@ func summarize(model *flow.Model, r *finding.Report) {
 	nameFlowPurposes(model, r)
 	nameLimitsOfProtection(model, r)
 	nameUnintendedSettings(r)
-	r.Summary.NotRead = slices.Concat(unreadOptionalFacts(model), describeFittingGaps(model, r), describeUnvouchedOffsets(model, r))
+	r.Summary.NotRead = slices.Concat(unreadOptionalFacts(model), describeFittingGaps(model, r), describeUnreadDoubts(model, r))
 }
 
 // conclude sets the verdict, and the command that decides what it leaves open. question may be nil.

@@ -1,10 +1,13 @@
 package offsetbounds
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Kafka compacts the offset-syncs topic, so a group that is stopped or slow ends up below the oldest offset sync. Its checkpoint
@@ -28,17 +31,46 @@ func rangeBeforeSyncs(row flow.GroupPartition, from int64) (_ loss.Hole, exists 
 	return loss.Between(start, oldest), true
 }
 
-// droppedBeforeSyncs counts the records that the group's checkpoint shows to be missing. Without a checkpoint, HolesOf has them.
-func droppedBeforeSyncs(row flow.GroupPartition, from int64) loss.Count {
+// losesOffsetsHarmlessly reports whether the partition is compacted, or is seen to have transactions.
+func losesOffsetsHarmlessly(row flow.GroupPartition) bool {
+	holes := HolesOf(row)
+	isAmongMarkers := func(h loss.Hole) bool { return h.Target.Start > 0 && !h.ExceedsMarkers() && !h.IsConfirmed() }
+	return row.IsSourceCompacted() != tristate.No || holes.AreSmallOnesHarmless() || slices.ContainsFunc(holes.All, isAmongMarkers)
+}
+
+// UnexplainedBeforeSyncs returns how many offsets the group's checkpoint shows to lack a replica, if only a large aborted
+// transaction could explain that, in a partition without a sign of any. It is 0 once the group's offset is translated.
+func UnexplainedBeforeSyncs(row flow.GroupPartition) (offsets int64) {
+	commit := row.SourceOffset().ValueOr(-1)
+	before, isShown := shownByCheckpoint(row, commit)
+	if !isShown || !sourceStillHasOffset(row, commit) || !before.ExceedsMarkers() || losesOffsetsHarmlessly(row) {
+		return 0
+	}
+	if compared := RecordComparison(row); compared != nil && compared.Exact {
+		return 0
+	}
+	return before.Size()
+}
+
+// shownByCheckpoint is rangeBeforeSyncs, if the checkpoint bounds it and replication has not gone back into it.
+func shownByCheckpoint(row flow.GroupPartition, from int64) (_ loss.Hole, isShown bool) {
 	before, exists := rangeBeforeSyncs(row, from)
 	if !exists || before.Target.Start == 0 {
-		return loss.Count{}
+		return loss.Hole{}, false
 	}
 	syncs := row.SyncSummary().OrZero()
 	mayBeReplicatedAgain := syncs.Rewinds > 1 || syncs.LastRewind != nil && syncs.LastRewind.After.Upstream < before.Source.End
-	least := before.MissingFrom(from, row.HoleExcuse()).Min
-	if least == 0 || mayBeReplicatedAgain {
+	return before, !mayBeReplicatedAgain
+}
+
+// droppedBeforeSyncs counts the records that the group's checkpoint shows to be missing. Without a checkpoint, HolesOf has them.
+func droppedBeforeSyncs(row flow.GroupPartition, from int64) loss.Count {
+	before, isShown := shownByCheckpoint(row, from)
+	if !isShown {
 		return loss.Count{}
 	}
-	return loss.Count{Min: least, Max: before.Source.Len()}
+	if least := before.MissingFrom(from, row.HoleExcuse()).Min; least > 0 {
+		return loss.Count{Min: least, Max: before.Source.Len()}
+	}
+	return loss.Count{}
 }

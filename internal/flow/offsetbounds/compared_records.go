@@ -29,7 +29,7 @@ func RecordComparison(row flow.GroupPartition) *snapshot.RecordComparison {
 	return byRow[rowID{row.Group, row.Topic, row.Part}]
 }
 
-// applyRecordComparison updates the bounds with the target offset found by comparing records (--records). That offset is capped at end, the target's
+// applyRecordComparison updates the bounds with the target offset found by comparing records. That offset is capped at end, the target's
 // log end offset, which was read before the comparison.
 func (b *Bounds) applyRecordComparison(c *snapshot.RecordComparison, end int64) {
 	if c == nil || c.TargetOffset == nil || c.SourceOffset != b.SourceOffset {
@@ -52,7 +52,7 @@ func (b *Bounds) applyRecordComparison(c *snapshot.RecordComparison, end int64) 
 	b.High, b.ProvenHigh = max(b.High, at), max(b.ProvenHigh, at)
 }
 
-// comparedImpactAt returns the effect of resuming at target offset at, if comparing records (--records) has counted it.
+// comparedImpactAt returns the effect of resuming at target offset at, if comparing records has counted it.
 func (b *Bounds) comparedImpactAt(at int64) (snapshot.ResumeImpact, bool) {
 	i := slices.IndexFunc(b.comparedImpacts, func(c snapshot.ResumeImpact) bool { return c.TargetOffset == at })
 	if i < 0 {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -24,11 +23,10 @@ func DoubtAboutRecords(row flow.GroupPartition) (_ finding.RecordDoubtKind, offs
 	if !exists {
 		return finding.NoRecordDoubt, 0
 	}
-	fitsPartition := row.HoleExcuse() == loss.Compaction || holes.AreSmallOnesHarmless()
-	switch {
-	case droppedBeforeSyncs(row, commit).Min > 0, before.ExceedsMarkers() && !fitsPartition:
+	switch fits := losesOffsetsHarmlessly(row); {
+	case droppedBeforeSyncs(row, commit).Min > 0, before.ExceedsMarkers() && !fits:
 		return finding.DecisiveDoubt, before.Size()
-	case before.Size() > 0 && !fitsPartition:
+	case before.Size() > 0 && !fits:
 		return finding.DeficitAhead, before.Size()
 	}
 	return finding.UnvouchedOffset, before.Source.Len()
@@ -50,7 +48,12 @@ func PassedRepeats(row flow.GroupPartition, offset int64) int64 {
 // shown that they cannot be.
 func MayBeSettled(row flow.GroupPartition) bool {
 	f := row.Flow
-	return !f.Model.IsFromPaste() && RecordComparison(row) == nil && !f.HasComparedAll() && !IsReadDenied(f)
+	isDenied := wasComparisonDenied(f) || GapReadOf(row).Stop == snapshot.GapReadDenied
+	return !f.Model.IsFromPaste() && RecordComparison(row) == nil && !f.HasComparedAll() && !isDenied
+}
+
+func wasComparisonDenied(f *flow.Flow) bool {
+	return f.DoubtReading != nil && f.DoubtReading.Stop == snapshot.GapReadDenied
 }
 
 var isReadDeniedCache flow.Cache[bool]
@@ -59,7 +62,7 @@ var isReadDeniedCache flow.Cache[bool]
 func IsReadDenied(f *flow.Flow) bool {
 	isDenied := func(read snapshot.GapRead) bool { return read.Stop == snapshot.GapReadDenied }
 	return isReadDeniedCache.PerFlow(f, func(f *flow.Flow) bool {
-		return f.DoubtReading != nil && f.DoubtReading.Stop == snapshot.GapReadDenied || slices.ContainsFunc(f.GapReads, isDenied)
+		return wasComparisonDenied(f) || slices.ContainsFunc(f.GapReads, isDenied)
 	})
 }
 

@@ -74,7 +74,7 @@ func DescribeObstacle(row flow.GroupPartition, o *Obstacle) string {
 		subject, verb, row.Topic, row.Part, o.Rewind.Before.Upstream, o.Rewind.After.Upstream, then)
 }
 
-// targetOnlyObstacle returns the Obstacle for resuming at offset when comparing records (--records) has found records
+// targetOnlyObstacle returns the Obstacle for resuming at offset when comparing records has found records
 // that exist only on the target.
 func targetOnlyObstacle(c *snapshot.RecordComparison, offset int64) *Obstacle {
 	t, safe := c.TargetOnly, *c.TargetOffset

@@ -66,7 +66,7 @@ func assessOffset(row flow.GroupPartition, b *Bounds, offset int64) OffsetAssess
 	return out
 }
 
-// assessByLogs takes the counts from the bounds. It takes the rest from compared records (--records) if there are any,
+// assessByLogs takes the counts from the bounds. It takes the rest from compared records if there are any,
 // and otherwise from a stored proof or the offset syncs.
 func assessByLogs(row flow.GroupPartition, b *Bounds, offset int64) OffsetAssessment {
 	out := OffsetAssessment{Safe: offset, Skipped: b.SkippedIfResumedAt(offset), Duplicates: b.DuplicatesIfResumedAt(offset)}
