@@ -89,7 +89,7 @@ var replicationCodes = []CodeInfo{
 	{
 		Code:     codes.OffsetSyncRewound,
 		Slug:     slugs.OffsetSyncRewound,
-		Slugs:    []Slug{slugs.SourceReadAgain, slugs.TargetRecreated},
+		Slugs:    []Slug{slugs.SourceReadAgain, slugs.TargetRecreated, slugs.EarlierAlias},
 		Severity: Warning,
 		Stage:    StageOffsetSyncs,
 		Title:    "A partition's offset syncs went backwards",

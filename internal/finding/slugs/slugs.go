@@ -22,6 +22,7 @@ const (
 	OffsetSyncStale           Slug = "offset-sync-stale"
 	OffsetSyncsNotCompacted   Slug = "offset-syncs-not-compacted"
 	OffsetSyncRewound         Slug = "offset-sync-rewound"
+	EarlierAlias              Slug = "earlier-alias"
 	SourceReadAgain           Slug = "source-read-again"
 	TargetRecreated           Slug = "target-recreated"
 	OffsetSyncsTwice          Slug = "offset-syncs-twice"

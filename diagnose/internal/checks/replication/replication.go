@@ -18,7 +18,7 @@ var Checks = []check.Check{
 	lagging, internalNoLeader, noLeader, sameCluster, excludedByDefault, reconfigurationFails, unassigned, rejected,
 	tooFewReplicas, overdue, growing, longBacklog, dropped, gapInPartition, gapUnsettled,
 	abortedRecords, streamsState, streamsBacklog, recordsDiffer,
-	openTransaction, sourceRecreated, sourceRecreatedWithoutGroups, targetRecreated, twoPaths, connectorsOverlap, earlierFeed,
+	openTransaction, sourceRecreated, sourceRecreatedWithoutGroups, targetRecreated, twoPaths, connectorsOverlap, earlierFeed, earlierAlias,
 }
 
 // partitionAgeUnknownReason returns why it is unknown whether MirrorMaker 2 has had time to discover a topic's partitions,

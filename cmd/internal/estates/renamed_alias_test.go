@@ -1,0 +1,23 @@
+package estates
+
+import (
+	"testing"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+)
+
+// The new flow is sound, so only the topics of the earlier alias show that an application would get no more records.
+func TestRenamedAliasIsAQuestion(t *testing.T) {
+	s := flows.DrawWith(flows.CauseNamed("the source's alias is renamed"), 1)
+	isWanted := func(v view, m moment) bool {
+		return v.input != flows.TwoAddresses && !v.isForGroup && m == moment{delay: 10 * time.Minute}
+	}
+	r, err := play(s, t.TempDir(), isWanted, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if l := r.looks[0]; l.grade == falseExit0 || !shows(l.screen, "alias seems to have changed from a to main") {
+		t.Errorf("%s:\n%s", l.grade, l.screen)
+	}
+}
