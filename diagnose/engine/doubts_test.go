@@ -47,7 +47,7 @@ func TestGroupThatHasRunOnTheTargetIsAskedAboutItsRecords(t *testing.T) {
 	s.Clusters[1].Groups.OrZero()[0].ProtocolType = "consumer"
 	asking := wantVerdict(t, "it has run there", s.Snapshot, finding.VerdictDegraded)
 	fixes := flows.FindingOf(asking, "MM2D-404").Fixes
-	const line = "`ignore: [{rules: [maybe-read-on-target], flow: a->b, group: billing, topic: orders, reason: read-there}]`"
+	const line = "`ignore: [{rules: [maybe-read-on-target], flow: a->b, group: billing, topic: orders, before: "
 	if !asking.IsInconclusive() || !strings.Contains(fixes[0].Text, line) || len(fixes[1].OnlyIf) == 0 {
 		t.Errorf("fixes: %+v", fixes)
 	}
@@ -60,6 +60,19 @@ func TestGroupThatHasRunOnTheTargetIsAskedAboutItsRecords(t *testing.T) {
 	}
 	if r, _ := Run(s.Snapshot, Options{AcceptReason: accept}); r.Summary.Verdict != finding.VerdictHealthy || r.IsInconclusive() {
 		t.Errorf("answered: %s: %s", r.Summary.Verdict, r.Summary.Text)
+	}
+}
+
+func TestUnreadDoubtIsNamedWithItsReason(t *testing.T) {
+	for stop, why := range map[snapshot.GapReadStop]string{
+		snapshot.GapReadDenied: "that needs Read on the topics", snapshot.GapReadFailed: "a fetch has failed", "": "--records reads more, and for longer",
+	} {
+		s := replicatedIn(t, withForeignRecords, 1950, 2410, false)
+		s.Flows[0].DoubtReading = &snapshot.DoubtReading{Stop: stop}
+		cautions := wantVerdict(t, string(stop), s.Snapshot, finding.VerdictHealthy).Summary.Cautions
+		if want := "records in doubt were not compared for billing (" + why + ")"; !slices.Contains(cautions, want) {
+			t.Errorf("%q, want %q", cautions, want)
+		}
 	}
 }
 

@@ -44,7 +44,7 @@ func (c *collector) readFirstRecords(ctx context.Context, f *snapshot.Flow, isLo
 		case !isAtLogStart:
 		case first.Timestamp > syncTimes[i]:
 			late = append(late, first)
-		case first.Offset == 0 && 0 < oldest.Downstream && oldest.Downstream <= oldest.Upstream:
+		case first.Offset == 0 && oldest.Upstream > 0 && oldest.Downstream > 0:
 			unsynced = append(unsynced, recordAtZero{first, oldest})
 		}
 	}

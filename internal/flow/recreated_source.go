@@ -79,6 +79,19 @@ func (row GroupPartition) SharedFirstRecordTime() int64 {
 	return first.OnSource
 }
 
+// CountOlderOnTarget returns how many of the target's first records are older than the source's record at offset 0, if the offsets
+// do not show a LateStart by themselves. It is 0 in a compacted topic, which may have lost the replica of that record.
+func (row GroupPartition) CountOlderOnTarget() int64 {
+	first := row.findIn(row.Flow.RecordsAtZero)
+	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() || row.Recreation().LateStart != nil {
+		return 0
+	}
+	if row.IsSourceCompacted() != tristate.No || row.IsTargetCompacted() != tristate.No {
+		return 0
+	}
+	return first.FirstAsNew
+}
+
 // findLateStartAtZero needs no offset sync of the old topic, which compaction removes. If both logs have as many offsets below the
 // oldest sync, and the target's first records are older than the source's first, then those stand in the place of as many others.
 func findLateStartAtZero(row GroupPartition) *LateStart {

@@ -32,7 +32,7 @@ type RecordComparison struct {
 
 // DoubtReading is the result of comparing records without --records.
 type DoubtReading struct {
-	// Stop says why an offset that decides a verdict was not compared. It has the values of GapRead's.
+	// Stop says why an offset in doubt was not compared. It has the values of GapRead's.
 	Stop GapReadStop `json:"stop,omitempty"`
 }
 

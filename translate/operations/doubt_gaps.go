@@ -79,17 +79,24 @@ func (r *DoubtReader) settleGaps(ctx context.Context, s *session.Session, partit
 	sample := doubtPass{samples: &r.budget.gapSamples, maxBytes: sampleBytes / 2}
 	count(sample, at(loss.Suspects), func(p *gappedPartition) bool { return p.suspicion.Doubt > loss.AmongMarkers })
 	sample.maxBytes = 0
-	count(sample, r.depthOfSample, (*gappedPartition).hasDoubt)
+	isFirstOfRun := !r.Comparer.IsRepeated && !r.hasBrowsed
+	count(sample, func(p *gappedPartition) loss.Depth { return depthOfSample(p, isFirstOfRun) }, (*gappedPartition).hasDoubt)
 	r.hasBrowsed = true
 
 	hasLoss := lists.SetOf(lists.Filter(partitions, func(p *gappedPartition) bool { return p.holes.HasCountedLoss() }), (*gappedPartition).topic)
 	count(doubtPass{}, at(loss.Suspects), func(p *gappedPartition) bool { return hasLoss[p.topic()] && p.suspicion.Doubt > loss.AmongMarkers })
-	count(doubtPass{}, at(loss.OnlyUrgent), isUrgent) // with what the others have left of their shares
+	count(doubtPass{}, at(loss.OnlyUrgent), isUrgent) // those that a sample has made urgent, or that need more than their share
+
+	// With errors.tolerance=all, any hole may be a rejected record. Once a loss is found, more reading changes no verdict.
+	if isFirstOfRun && len(hasLoss) == 0 {
+		mayBeRejected := func(p *gappedPartition) bool { return p.hasDoubt() && p.row.SourceConnector().ToleratesErrors() }
+		count(doubtPass{maxBytes: doubtBytesPerHour / 2, maxTime: doubtTime / 3}, at(loss.Thorough), mayBeRejected)
+	}
 }
 
 // depthOfSample lets a service browse only where records may be dropped, since it would follow all transactional traffic.
-func (r *DoubtReader) depthOfSample(p *gappedPartition) loss.Depth {
-	if isFirstOfRun := !r.Comparer.IsRepeated && !r.hasBrowsed; isFirstOfRun || p.row.SourceConnector().ToleratesErrors() {
+func depthOfSample(p *gappedPartition, isFirstOfRun bool) loss.Depth {
+	if isFirstOfRun || p.row.SourceConnector().ToleratesErrors() {
 		return loss.Thorough
 	}
 	return loss.Suspects

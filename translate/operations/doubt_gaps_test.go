@@ -241,3 +241,20 @@ func TestGapOutlastsItsOffsetSyncsInLogsThatBeginAlike(t *testing.T) {
 		t.Errorf("%q, want %q", got, lost)
 	}
 }
+
+// The loss is smaller than the aborted transactions around it, and the topic is larger than the sample.
+func TestAllHolesAreReadIfTheConnectorToleratesErrors(t *testing.T) {
+	e := newEstate(t, readCommitted+"a->b.errors.tolerance = all\n")
+	e.create("orders")
+	e.recordBytes = 4 << 10
+	for transaction := range 20 {
+		if transaction == 17 {
+			e.drop("orders", 2)
+		}
+		e.transact("orders", 40, kgo.TryCommit, true)
+		e.transact("orders", 10, kgo.TryAbort, false)
+	}
+	if got := findingsOnRecords(e.snapshot(oneRun())); got != lost {
+		t.Errorf("%q, want %q", got, lost)
+	}
+}

@@ -6,11 +6,13 @@ import (
 	"errors"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -63,6 +65,7 @@ func (r *DoubtReader) compareAll(ctx context.Context, s *session.Session, flows 
 	for kind := finding.DeficitAhead; kind > finding.NoRecordDoubt; kind-- {
 		compare(sampleAttempt, func(f *doubtfulFlow) []finding.RecordDoubt { return f.takeSample(kind) })
 	}
+	compare(firstAttempt, func(f *doubtfulFlow) []finding.RecordDoubt { return f.escalated })
 	compare(lastAttempt, func(f *doubtfulFlow) []finding.RecordDoubt { return f.retried })
 	return err
 }
@@ -81,9 +84,13 @@ type doubtfulFlow struct {
 	*flow.Flow
 	hasDoubts         bool
 	decisive, sampled []finding.RecordDoubt // not read yet, the largest first
-	retried           []finding.RecordDoubt // those that need more than their first attempt was allowed
-	results           map[comparisonKey]snapshot.RecordComparison
-	stop              snapshot.GapReadStop
+	// escalated needs more than a sample, and retried more than the first attempt.
+	escalated, retried []finding.RecordDoubt
+	results            map[comparisonKey]snapshot.RecordComparison
+	// ledgers and records spare a later attempt what an earlier one has read.
+	ledgers *fetch.Ledgers
+	records *fetch.RecordStore
+	stop    snapshot.GapReadStop
 }
 
 func keyOfDoubt(d finding.RecordDoubt) comparisonKey {
@@ -140,11 +147,18 @@ func (r *DoubtReader) compare(ctx context.Context, s *session.Session, f *doubtf
 		stats, err = r.translate(ctx, s, f, doubts, a, o)
 		return stats
 	})
-	if !hasBudget && a != sampleAttempt {
+	switch {
+	case hasBudget:
+	case a == sampleAttempt:
+		f.escalated = append(f.escalated, lists.Filter(doubts, isUnexplained)...)
+	default:
 		f.stop = cmp.Or(f.stop, snapshot.GapReadOverLimit)
 	}
 	return err
 }
+
+// isUnexplained reports whether a doubt is worth more than a sample, unless the sample explains it.
+func isUnexplained(d finding.RecordDoubt) bool { return d.Kind >= finding.PassedSurplus }
 
 func (r *DoubtReader) translate(
 	ctx context.Context, s *session.Session, f *doubtfulFlow, doubts []finding.RecordDoubt, a attempt, o fetch.Options,
@@ -164,7 +178,9 @@ func (r *DoubtReader) translate(
 	}
 	requests = slices.DeleteFunc(requests, func(x planner.TranslationRequest) bool { _, isWanted := byKey[keyOf(&x)]; return !isWanted })
 
-	o.Ledgers, o.CountedHoles = r.Comparer.optionsFor(f.Name(), f.Dst).Ledgers, countedHolesOf(f.Flow)
+	f.ledgers = cmp.Or(f.ledgers, r.Comparer.optionsFor(f.Name(), f.Dst).Ledgers, &fetch.Ledgers{})
+	f.records = cmp.Or(f.records, &fetch.RecordStore{Now: time.Now})
+	o.Ledgers, o.Records, o.CountedHoles = f.ledgers, f.records, countedHolesOf(f.Flow)
 	if a != lastAttempt {
 		o.ComparisonBytes = new(atomic.Int64)
 		o.ComparisonBytes.Store(proofBytes)
@@ -182,22 +198,25 @@ func (r *DoubtReader) take(
 	f *doubtfulFlow, d finding.RecordDoubt, a attempt, answer *planner.TranslationResult, result snapshot.RecordComparison,
 ) {
 	wasRead := answer.Failure == nil && answer.Target != nil
-	isAnswer := wasRead && !answer.OverBudget && (result.Exact || answer.UnreadBytes == 0)
+	leavesSurplus := answer.RecordMatch != nil && answer.RecordMatch.Safe.Grade().Assumptions&proof.AssumeSurplusIsRepeat != 0
+	isAnswer := wasRead && !answer.OverBudget && (result.Exact || answer.UnreadBytes == 0) && !(leavesSurplus && a == sampleAttempt)
 	if isAnswer || showsHarm(result) {
 		f.results[keyOfDoubt(d)] = result
 		r.offsets.keep(f.Flow, d, &result)
-	} else if a == sampleAttempt && answer.RecordMatch != nil {
+	} else if d.Kind != finding.DecisiveDoubt && answer.RecordMatch != nil {
 		r.offsets.keep(f.Flow, d, nil)
 	}
-	mayShowHarm := result.TargetOnly != nil || showsHarm(result) || result.Absent.Total().Max > 0 && d.Kind == finding.DeficitAhead
+	mayShowHarm := result.TargetOnly != nil || showsHarm(result)
 	switch {
 	case isAnswer:
-	case answer.Failure != nil && (a != sampleAttempt || answer.Failure.Denied):
+	case answer.Failure != nil:
 		f.stop = stopOf(answer.Failure)
-	case a == lastAttempt:
-		f.stop = cmp.Or(f.stop, snapshot.GapReadOverLimit)
-	case a == firstAttempt || mayShowHarm:
+	case a == sampleAttempt && (mayShowHarm || isUnexplained(d)):
+		f.escalated = append(f.escalated, d)
+	case a == firstAttempt && (mayShowHarm || d.Kind == finding.DecisiveDoubt):
 		f.retried = append(f.retried, d)
+	case a != sampleAttempt:
+		f.stop = cmp.Or(f.stop, snapshot.GapReadOverLimit)
 	}
 }
 

@@ -71,6 +71,25 @@ func TestRecordsSettleTheDoubtsAboutAnOffset(t *testing.T) {
 			e.replicate("orders", 100)
 			e.syncGroup("audit", "orders", 200, 1)
 		}, "", ""},
+		"another producer's records, far below the oldest offset sync": {"", func(e *estate) {
+			e.recordBytes = 512
+			e.replicateWithoutSyncs("orders", 3000)
+			e.arriveWithoutSyncs("orders", e.records("orders", 60))
+			e.replicateWithoutSyncs("orders", 4000)
+			e.replicate("orders", 200)
+			e.syncGroup("audit", "orders", 7100, 7061)
+		}, "", "skips"},
+		"a source topic that was recreated after a crash": {"", func(e *estate) {
+			e.recordAge = time.Hour
+			e.arriveWithoutSyncs("orders", e.records("orders", 580))
+			e.recordAge, e.recordBytes = time.Minute, 1024
+			e.drop("orders", 500)
+			e.replicateWithoutSyncs("orders", 3000)
+			e.replicate("orders", 100)
+			e.create("payments")
+			e.transact("payments", 1, kgo.TryCommit, true) // so that the offsets without a replica may be markers
+			e.syncGroup("audit", "orders", 200, 1)
+		}, "", "misses 300 to 500"},
 		"a source topic that was recreated": {"", func(e *estate) {
 			e.recordAge = time.Hour
 			e.arriveWithoutSyncs("orders", e.records("orders", 500))

@@ -81,8 +81,10 @@ func (b *doubtBudget) beginDiagnosis() {
 
 // doubtPass is one call of the reader.
 type doubtPass struct {
-	samples  *allowance // nil for decisive doubts
-	maxBytes int64      // 0 for all that is left
+	samples *allowance // nil for decisive doubts
+	// maxBytes and maxTime are 0 for all that is left.
+	maxBytes int64
+	maxTime  time.Duration
 }
 
 type fetchFunc func(context.Context, fetch.Options) fetch.Stats
@@ -94,7 +96,7 @@ func (r *DoubtReader) read(ctx context.Context, s *session.Session, pass doubtPa
 	if r.IsAskedFor && pass.samples == nil {
 		return r.readAsAsked(ctx, s, fetchWith)
 	}
-	limit := r.budget.all.limit(fetch.ReadBudget{Bytes: cmp.Or(pass.maxBytes, doubtBytesPerHour), Time: doubtTime})
+	limit := r.budget.all.limit(fetch.ReadBudget{Bytes: cmp.Or(pass.maxBytes, doubtBytesPerHour), Time: cmp.Or(pass.maxTime, doubtTime)})
 	if pass.samples != nil {
 		limit = pass.samples.limit(limit)
 	}

@@ -17,7 +17,7 @@ func TestRenamedAliasIsAQuestion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if l := r.looks[0]; l.grade == falseExit0 || !shows(l.screen, "alias seems to have changed from a to main") {
-		t.Errorf("%s:\n%s", l.grade, l.screen)
+	if l := r.looks[0]; l.grade != right {
+		t.Errorf("%s (%s):\n%s", l.grade, l.why, l.screen)
 	}
 }

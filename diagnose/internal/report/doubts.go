@@ -1,10 +1,15 @@
 package report
 
 import (
+	"cmp"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -75,20 +80,36 @@ func doubtOfReplicated(row causes.Row) (kind finding.RecordDoubtKind, offsets in
 	return kind, offsets
 }
 
-// describeUnreadDoubts names the groups whose records a live run has not compared. A surplus has a caution of its own.
-func describeUnreadDoubts(model *flow.Model, r *finding.Report) []string {
-	wasLive := map[string]bool{}
-	for _, f := range model.Flows {
-		wasLive[f.Name()] = f.DoubtReading != nil
-	}
+// nameUnreadDoubts warns of the groups that would resume unless their records show otherwise, if a live run has not compared those.
+func nameUnreadDoubts(model *flow.Model, r *finding.Report) {
+	type key struct{ flow, group string }
+	wouldResume := lists.SetOf(
+		lists.Filter(r.Groups, func(g finding.GroupOutcome) bool {
+			return outcome.Rank(g.Outcome) <= outcome.Rank(finding.OutcomeDuplicates)
+		}),
+		func(g finding.GroupOutcome) key { return key{g.Flow, g.Group} })
 	var groups []string
-	for _, doubt := range r.Doubts {
-		if doubt.Kind != finding.PassedSurplus && wasLive[doubt.Flow] {
-			groups = append(groups, doubt.Group)
+	var stop snapshot.GapReadStop
+	for _, f := range model.Flows {
+		for _, doubt := range r.Doubts {
+			if f.DoubtReading != nil && doubt.Flow == f.Name() && wouldResume[key{doubt.Flow, doubt.Group}] {
+				groups, stop = append(groups, doubt.Group), cmp.Or(stop, f.DoubtReading.Stop)
+			}
 		}
 	}
-	if len(groups) == 0 {
-		return nil
+	if len(groups) > 0 {
+		addCaution(&r.Summary, "records in doubt were not compared for "+flow.JoinTruncated(sorted.Set(groups), 2), whyUnread(stop))
 	}
-	return []string{"records in doubt for " + flow.JoinTruncated(sorted.Set(groups), 2)}
+}
+
+func whyUnread(stop snapshot.GapReadStop) string {
+	switch stop {
+	case snapshot.GapReadForbidden:
+		return "--records=false"
+	case snapshot.GapReadDenied:
+		return "that needs Read on the topics"
+	case snapshot.GapReadFailed:
+		return "a fetch has failed"
+	}
+	return "--records reads more, and for longer"
 }

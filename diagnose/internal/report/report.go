@@ -85,10 +85,11 @@ func summarize(model *flow.Model, r *finding.Report) {
 	summarizeOutcomes(model, r, model.MaxDuplicates())
 	nameExclusions(r, topicsExcludedOnPurpose(model), excludedGroups)
 	namePossibleLoss(model, r)
+	nameUnreadDoubts(model, r)
 	nameFlowPurposes(model, r)
 	nameLimitsOfProtection(model, r)
 	nameUnintendedSettings(r)
-	r.Summary.NotRead = slices.Concat(unreadOptionalFacts(model), describeFittingGaps(model, r), describeUnreadDoubts(model, r))
+	r.Summary.NotRead = append(unreadOptionalFacts(model), describeFittingGaps(model, r)...)
 }
 
 // conclude sets the verdict, and the command that decides what it leaves open. question may be nil.

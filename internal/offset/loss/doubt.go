@@ -25,7 +25,8 @@ type Suspicion struct {
 	Doubt Doubt
 	// Excess is how many more offsets the hole lacks than is usual in its partition, for each offset sync that it spans.
 	Excess float64
-	// IsUrgent is set if the hole is worth more than a sample: nothing fits it, or it stands out where the connector drops records.
+	// IsUrgent is set if the hole is worth more than a sample: nothing fits it, a sample speaks against markers, or it stands
+	// out where the connector drops records.
 	IsUrgent bool
 }
 
@@ -78,12 +79,22 @@ func (hs Holes) suspicionOf(h Hole, logStart int64) Suspicion {
 	switch {
 	case !hs.fitsHarmlessCause(h, open, logStart):
 		s.Doubt, s.IsUrgent = NothingFits, true
+	case hs.Excuse != Compaction && h.lacksExpectedMarkers(hs.Excuse):
+		s.Doubt, s.IsUrgent = MayBeDropped, true
 	case hs.Excuse != Compaction && (isRare || standsOut):
 		s.Doubt, s.IsUrgent = MayBeDropped, standsOut && hs.toleratesErrors
 	case h.ExceedsMarkers():
 		s.Doubt = LargeHole
 	}
 	return s
+}
+
+// lacksExpectedMarkers reports whether a count has found far fewer than it would have met if markers explained the hole. Aborted
+// records come in runs, so where they leave holes too, only a count without any empty offset says that.
+func (h Hole) lacksExpectedMarkers(excuse Excuse) bool {
+	expected := float64(h.Size()) * float64(h.Counted.Len()) / float64(h.Source.Len())
+	hasFarFewer := h.EmptyOffsets() == 0 || excuse == Markers && 2*float64(h.EmptyOffsets()) < expected
+	return expected > leadingMarkers && hasFarFewer
 }
 
 // leavesDoubt reports whether a hole may or may not be a loss, so that only its records can tell.

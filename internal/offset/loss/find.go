@@ -28,6 +28,8 @@ type Evidence struct {
 	// FirstRecordTime is set if both logs begin at offset 0 with the same record, and is its timestamp (Unix ms). Replication
 	// began there, also if compaction has removed the offset sync that said so.
 	FirstRecordTime int64
+	// OlderRecords is how many records at offset 0 of the target are older than the source's record at offset 0. They are no replicas.
+	OlderRecords int64
 }
 
 // WithReached appends the offsets that replication has reached since the last offset sync, if they end a hole.
@@ -143,8 +145,9 @@ func (e Evidence) syncPairs() []proof.OffsetPair {
 	}
 	// Replication began in the middle of the log, as it does after the target topic was recreated. If the first offset
 	// syncs are gone, that still shows: the target has too few offsets below the oldest one.
-	head := Between(proof.OffsetPair{Source: e.Source.Start}, first)
-	isTelling := first.Target == 0 || e.FirstRecordTime > 0 || !e.IsSourceLost && (e.Excuse == NoExcuse || head.ExceedsMarkers())
+	head := Between(proof.OffsetPair{Source: e.Source.Start, Target: min(e.OlderRecords, first.Target)}, first)
+	isBounded := e.FirstRecordTime > 0 || e.OlderRecords > 0
+	isTelling := first.Target == 0 || isBounded || !e.IsSourceLost && (e.Excuse == NoExcuse || head.ExceedsMarkers())
 	if head.Size() > 0 && isTelling {
 		pairs = append(pairs, head.start())
 	}

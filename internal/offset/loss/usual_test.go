@@ -65,3 +65,19 @@ func TestAbortedTransactionMakesThoseLikeItOrdinary(t *testing.T) {
 		t.Errorf("%+v after %d reads", got, reads)
 	}
 }
+
+func TestSampleWithTooFewMarkersMakesALongHoleUrgent(t *testing.T) {
+	for _, c := range []struct {
+		excuse   Excuse
+		markers  int64 // in the first quarter of a hole of 80 offsets
+		isUrgent bool
+	}{{Markers, 0, true}, {Markers, 5, true}, {Markers, 18, false}, {Aborts, 0, true}, {Aborts, 5, false}, {Compaction, 0, false}} {
+		e := evidenceOf(c.excuse, 0, 0, 2000, 1920)
+		sampled := Between(proof.OffsetPair{}, proof.OffsetPair{Source: 2000, Target: 1920})
+		sampled.Counted, sampled.Records = proof.Range{End: 500}, 500-c.markers
+		e.Counted = []Hole{sampled}
+		if got := Find(e).Suspicion(0, 0); got.IsUrgent != c.isUrgent {
+			t.Errorf("%+v: %+v", c, got)
+		}
+	}
+}
