@@ -2,6 +2,7 @@ package operations
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -39,17 +40,26 @@ func (l *ledgerObstacles) obstacleAt(offset int64) snapshot.StoredObstacle {
 	return o
 }
 
-// obstaclesOfState leaves out the topics that were translated with --ignore-target-only.
-func obstaclesOfState(s *statefile.State) (out []ledgerObstacles) {
-	entries, isIgnored, isHeld := map[kafka.TopicPartition][]*statefile.Entry{}, map[string]bool{}, map[string]bool{}
-	for i, e := range s.Positions {
-		target := kafka.TopicPartition{Topic: e.TargetTopic, Partition: e.Partition}
-		entries[target] = append(entries[target], &s.Positions[i])
+// ignoredTopicsOf returns the source topics that were translated with --ignore-target-only, for all of their groups.
+func ignoredTopicsOf(s *statefile.State) map[string]bool {
+	isIgnored, isHeld := map[string]bool{}, map[string]bool{}
+	for _, e := range s.Positions {
 		isIgnored[e.Topic] = isIgnored[e.Topic] || e.Assumptions&proof.AssumeOtherProducersNotNeeded != 0
 		isHeld[e.Topic] = isHeld[e.Topic] || e.Obstacle == proof.Unaccounted
 	}
+	maps.DeleteFunc(isIgnored, func(topic string, wasIgnored bool) bool { return !wasIgnored || isHeld[topic] })
+	return isIgnored
+}
+
+// obstaclesOfState leaves out the topics that were translated with --ignore-target-only.
+func obstaclesOfState(s *statefile.State) (out []ledgerObstacles) {
+	entries, isIgnored := map[kafka.TopicPartition][]*statefile.Entry{}, ignoredTopicsOf(s)
+	for i, e := range s.Positions {
+		target := kafka.TopicPartition{Topic: e.TargetTopic, Partition: e.Partition}
+		entries[target] = append(entries[target], &s.Positions[i])
+	}
 	for _, l := range slices.Concat(s.Ledgers, ledgersOfHeldEntries(s)) {
-		if l.IsFailback || isIgnored[l.Topic] && !isHeld[l.Topic] {
+		if l.IsFailback || isIgnored[l.Topic] {
 			continue
 		}
 		source := planner.SeenLog{TopicPartition: kafka.TopicPartition{Topic: l.Topic, Partition: l.Partition}, LogMark: l.Source}
