@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -169,7 +170,8 @@ func (r *DoubtReader) translate(
 	}
 	// A topic's name has no character that a pattern would take for a wildcard.
 	topics := sorted.Set(lists.Map(doubts, func(d finding.RecordDoubt) string { return d.Topic }))
-	requests, err := r.Comparer.requestsOf(f.Model.Snap, f.Flow.Flow, topics)
+	accepted := plan.Options{IgnoreTargetOnly: topicsIgnoredIn(r.Comparer.Files, f.Flow)}
+	requests, err := r.Comparer.requestsOf(f.Model.Snap, f.Flow.Flow, topics, accepted)
 	if errors.As(err, &planner.ClusterReadError{}) {
 		return fetch.Stats{}, nil // the diagnosis already reports the cluster that could not be read
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -75,7 +76,7 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 	defer cancel()
 	for i, view := range flow.NewModel(snap).Flows {
 		f := &snap.Flows[i]
-		positions, err := c.requestsOf(snap, f, snap.Scope.Topics)
+		positions, err := c.requestsOf(snap, f, snap.Scope.Topics, plan.Options{})
 		if errors.As(err, &planner.ClusterReadError{}) {
 			continue // the diagnosis already reports the cluster that could not be read
 		}
@@ -95,11 +96,14 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 }
 
 // requestsOf returns the offsets of the selected groups in the topics that the patterns match.
-func (c *RecordComparer) requestsOf(snap *snapshot.Snapshot, f *snapshot.Flow, topics []string) ([]planner.TranslationRequest, error) {
+func (c *RecordComparer) requestsOf(
+	snap *snapshot.Snapshot, f *snapshot.Flow, topics []string, o plan.Options,
+) ([]planner.TranslationRequest, error) {
 	wants, err := planner.NewDraft(snap, planner.Selection{
-		Flow:   f.Name(),
-		Groups: snap.Scope.Groups,
-		Topics: topics,
+		Flow:    f.Name(),
+		Groups:  snap.Scope.Groups,
+		Topics:  topics,
+		Options: o,
 
 		TranslatesReturnedTopics: true,
 		ConsumedOnTarget:         c.ConsumedOnTarget.along(mm2.FlowID{Source: f.Source, Target: f.Target}),

@@ -60,6 +60,8 @@ type stateSummary struct {
 	targetID  string
 	groups    snapshot.SavedGroups
 	release   string
+	// ignoredTopics were translated with --ignore-target-only.
+	ignoredTopics map[string]bool
 }
 
 // storedTranslation is a translation, with what identifies the logs for which it holds.
@@ -162,6 +164,16 @@ func (p *ProofFile) SavedFlows() []string {
 		return nil
 	}
 	return slices.Sorted(maps.Keys(p.states))
+}
+
+// topicsIgnoredIn returns the source topics in which the flow's state files say that no group needs the records of other producers.
+func topicsIgnoredIn(files []*ProofFile, f *flow.Flow) (topics []string) {
+	for _, file := range files {
+		if state := file.states[f.Name()]; state.targetID == f.Dst.ID.OrZero() {
+			topics = slices.AppendSeq(topics, maps.Keys(state.ignoredTopics))
+		}
+	}
+	return topics
 }
 
 func (e storedEvidence) hasStateOf(f *flow.Flow) bool {
@@ -314,7 +326,7 @@ func evidenceOfState(flows statefile.Flows) storedEvidence {
 		e.obstacles = append(e.obstacles, obstaclesOfState(s)...)
 		e.losses = append(e.losses, lossesOfState(s)...)
 		e.ledgers = append(e.ledgers, s.Ledgers...)
-		summary := stateSummary{writtenAt: s.WrittenAt, targetID: s.TargetID}
+		summary := stateSummary{writtenAt: s.WrittenAt, targetID: s.TargetID, ignoredTopics: ignoredTopicsOf(s)}
 		summary.groups, summary.release = s.SavedGroups(), s.Deployment.Release()
 		e.states[s.Flow] = summary
 	}
