@@ -99,7 +99,7 @@ var replicationCodes = []CodeInfo{
 		Slug:     slugs.OffsetSyncsTwice,
 		Severity: Warning,
 		Stage:    StageOffsetSyncs,
-		Title:    "There is a second offset-syncs topic for these clusters",
+		Title:    "These clusters have a second offset-syncs topic",
 	},
 	{
 		Code:     codes.OffsetSyncsUnreadable,
