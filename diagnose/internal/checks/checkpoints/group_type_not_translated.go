@@ -19,22 +19,23 @@ var typeNotTranslated = check.Check{
 // findShareAndStreamsGroups reports share and streams groups. MirrorMaker 2 lists only consumer groups, so it never sees them.
 // It leaves those that need a decision to findUnprotectedTypes.
 func findShareAndStreamsGroups(f *flow.Flow) check.Problem {
-	var unlisted []*snapshot.Group
-	groups := f.Src.Groups().OrZero()
-	for i := range groups {
-		g := &groups[i]
-		if isUnlistedType(f, g) && !needsProtection(f, g) {
-			unlisted = append(unlisted, g)
-		}
-	}
+	unlisted := unlistedGroups(f, func(g *snapshot.Group) bool { return !needsProtection(f, g) })
 	if len(unlisted) == 0 {
 		return nil
 	}
 	return shareAndStreamsGroups{flow: f, groups: unlisted}
 }
 
-func isUnlistedType(f *flow.Flow, g *snapshot.Group) bool {
-	return g.IsShareOrStreams() && f.IsGroupSelected(g.ID) && !f.GroupFilterDecision(g.ID).IsExcluded()
+// unlistedGroups returns those of the selected share and streams groups that are wanted, unless the group filter excludes them.
+func unlistedGroups(f *flow.Flow, isWanted func(*snapshot.Group) bool) (unlisted []*snapshot.Group) {
+	groups := f.Src.Groups().OrZero()
+	for i := range groups {
+		g := &groups[i]
+		if g.IsShareOrStreams() && f.IsGroupSelected(g.ID) && !f.GroupFilterDecision(g.ID).IsExcluded() && isWanted(g) {
+			unlisted = append(unlisted, g)
+		}
+	}
+	return unlisted
 }
 
 // shareAndStreamsGroups are the share and streams groups on the source that the group filter does not exclude.

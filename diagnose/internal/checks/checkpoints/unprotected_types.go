@@ -25,13 +25,7 @@ var unprotectedTypes = check.Check{
 
 // findUnprotectedTypes asks whether the running share and streams groups should fail over. MirrorMaker 2 never gives them an offset.
 func findUnprotectedTypes(f *flow.Flow) check.Problem {
-	var unprotected []*snapshot.Group
-	groups := f.Src.Groups().OrZero()
-	for i := range groups {
-		if g := &groups[i]; isUnlistedType(f, g) && needsProtection(f, g) {
-			unprotected = append(unprotected, g)
-		}
-	}
+	unprotected := unlistedGroups(f, func(g *snapshot.Group) bool { return needsProtection(f, g) })
 	if len(unprotected) == 0 {
 		return nil
 	}
@@ -49,9 +43,8 @@ func needsProtection(f *flow.Flow, g *snapshot.Group) bool {
 
 // HasAnsweredType reports whether the operator has protected or excused a running share or streams group of the flow.
 func HasAnsweredType(f *flow.Flow) bool {
-	return slices.ContainsFunc(f.Src.Groups().OrZero(), func(g snapshot.Group) bool {
-		return isUnlistedType(f, &g) && isTypeInScope(f, &g) && !needsProtection(f, &g)
-	})
+	isAnswered := func(g *snapshot.Group) bool { return isTypeInScope(f, g) && !needsProtection(f, g) }
+	return len(unlistedGroups(f, isAnswered)) > 0
 }
 
 // isTypeInScope is false for a group that has stopped, that consumes no replicated topic, or that also runs on the target.
