@@ -2,7 +2,7 @@ package replication
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -47,15 +47,10 @@ func findEarlierAlias(f *flow.Flow) check.Problem {
 }
 
 // unknownFeedersOf returns the aliases that have a checkpoints topic on the target, and are no cluster of the deployment.
-func unknownFeedersOf(f *flow.Flow) (aliases []string) {
-	suffix := mm2.CheckpointsTopic("", f.Policy.InternalSeparator)
-	for _, t := range f.Dst.Topics.OrZero() {
-		alias, isCheckpoints := strings.CutSuffix(t.Name, suffix)
-		if isCheckpoints && alias != f.Source && alias != f.Target && f.Model.Clusters[alias] == nil {
-			aliases = append(aliases, alias)
-		}
-	}
-	return aliases
+func unknownFeedersOf(f *flow.Flow) []string {
+	return slices.DeleteFunc(feedersOfTarget(f), func(alias string) bool {
+		return alias == f.Source || alias == f.Target || f.Model.Clusters[alias] != nil
+	})
 }
 
 func (p renamedSource) Finding() *finding.Finding {

@@ -3,7 +3,6 @@ package replication
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -54,10 +53,8 @@ func findUnsavedBehindEarlierFeed(f *flow.Flow) check.Problem {
 
 // otherFeederOf returns a third cluster whose checkpoints have reached both the source and the target, or "".
 func otherFeederOf(f *flow.Flow) string {
-	suffix := mm2.CheckpointsTopic("", f.Policy.InternalSeparator)
-	for _, t := range f.Dst.Topics.OrZero() {
-		alias, isCheckpoints := strings.CutSuffix(t.Name, suffix)
-		hasFedSource := isCheckpoints && f.Src.Topic(t.Name) != nil
+	for _, alias := range feedersOfTarget(f) {
+		hasFedSource := f.Src.Topic(mm2.CheckpointsTopic(alias, f.Policy.InternalSeparator)) != nil
 		if hasFedSource && alias != f.Source && alias != f.Target {
 			return alias
 		}

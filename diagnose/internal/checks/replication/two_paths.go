@@ -83,10 +83,18 @@ func knownAliases(f *flow.Flow) map[string]bool {
 	for alias := range f.Model.Clusters {
 		aliases[alias] = true
 	}
+	for _, alias := range feedersOfTarget(f) {
+		aliases[alias] = true
+	}
+	return aliases
+}
+
+// feedersOfTarget returns the aliases that have a checkpoints topic on the target.
+func feedersOfTarget(f *flow.Flow) (aliases []string) {
 	suffix := mm2.CheckpointsTopic("", f.Policy.InternalSeparator)
 	for _, t := range f.Dst.Topics.OrZero() {
 		if alias, isCheckpoints := strings.CutSuffix(t.Name, suffix); isCheckpoints {
-			aliases[alias] = true
+			aliases = append(aliases, alias)
 		}
 	}
 	return aliases
