@@ -30,10 +30,10 @@ func (f *Flow) MayHaveRecreatedSources() bool {
 // firstRecordOfNewTopic returns nil unless the source's first record is newer than both an offset sync at or above its offset, and
 // its supposed replica. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
 func (row GroupPartition) firstRecordOfNewTopic() *snapshot.FirstRecordTimes {
-	first := row.findIn(row.Flow.LateFirstRecords)
+	first := row.findIfOlderOnTarget(row.Flow.LateFirstRecords)
 	syncs := row.SyncSummary().OrZero()
 	targetStart, isStartKnown := row.TargetPartition().OrZero().Start.Value()
-	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() || syncs == nil || !isStartKnown {
+	if first == nil || syncs == nil || !isStartKnown {
 		return nil
 	}
 	if first.Offset == 0 {
@@ -69,6 +69,15 @@ func (row GroupPartition) findIn(records []snapshot.FirstRecordTimes) *snapshot.
 	return FindPartition(records, row.Topic, row.Part, func(t *snapshot.FirstRecordTimes) (string, int32) { return t.Topic, t.Partition })
 }
 
+// findIfOlderOnTarget returns nil unless the target's record is older than the source's, and so cannot be its replica.
+func (row GroupPartition) findIfOlderOnTarget(records []snapshot.FirstRecordTimes) *snapshot.FirstRecordTimes {
+	first := row.findIn(records)
+	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() {
+		return nil
+	}
+	return first
+}
+
 // SharedFirstRecordTime returns the timestamp of the record at offset 0, if that is the same in both logs, and otherwise 0. It is
 // also 0 for a topic that keeps its name, whose first records may have been replicated in the opposite direction.
 func (row GroupPartition) SharedFirstRecordTime() int64 {
@@ -82,8 +91,8 @@ func (row GroupPartition) SharedFirstRecordTime() int64 {
 // CountOlderOnTarget returns how many of the target's first records are older than the source's record at offset 0, if the offsets
 // do not show a LateStart by themselves. It is 0 in a compacted topic, which may have lost the replica of that record.
 func (row GroupPartition) CountOlderOnTarget() int64 {
-	first := row.findIn(row.Flow.RecordsAtZero)
-	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() || row.Recreation().LateStart != nil {
+	first := row.findIfOlderOnTarget(row.Flow.RecordsAtZero)
+	if first == nil || row.Recreation().LateStart != nil {
 		return 0
 	}
 	if row.IsSourceCompacted() != tristate.No || row.IsTargetCompacted() != tristate.No {
@@ -95,12 +104,11 @@ func (row GroupPartition) CountOlderOnTarget() int64 {
 // findLateStartAtZero needs no offset sync of the old topic, which compaction removes. If both logs have as many offsets below the
 // oldest sync, and the target's first records are older than the source's first, then those stand in the place of as many others.
 func findLateStartAtZero(row GroupPartition) *LateStart {
-	first, syncs := row.findIn(row.Flow.RecordsAtZero), row.SyncSummary().OrZero()
-	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() {
+	first, syncs := row.findIfOlderOnTarget(row.Flow.RecordsAtZero), row.SyncSummary().OrZero()
+	if first == nil {
 		return nil
 	}
-	isReplicatedAgain := syncs.Rewinds > 1 || syncs.LastRewind != nil && syncs.LastRewind.After.Upstream < first.FirstAsNew
-	if isReplicatedAgain || syncs.Oldest.Upstream != syncs.Oldest.Downstream {
+	if syncs.MayHaveRewoundBelow(first.FirstAsNew) || syncs.Oldest.Upstream != syncs.Oldest.Downstream {
 		return nil
 	}
 	start := min(first.FirstAsNew, syncs.Oldest.Upstream)

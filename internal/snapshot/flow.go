@@ -465,3 +465,8 @@ func (syncs *PartitionSyncs) ForEach(visit func(Sync)) {
 		visit(span.Sync)
 	}
 }
+
+// MayHaveRewoundBelow reports whether replication may have gone back below a source offset. Where an earlier rewind led is not known.
+func (syncs *PartitionSyncs) MayHaveRewoundBelow(upstream int64) bool {
+	return syncs.Rewinds > 1 || syncs.LastRewind != nil && syncs.LastRewind.After.Upstream < upstream
+}

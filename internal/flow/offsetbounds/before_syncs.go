@@ -58,9 +58,7 @@ func shownByCheckpoint(row flow.GroupPartition, from int64) (_ loss.Hole, isShow
 	if !exists || before.Target.Start == 0 {
 		return loss.Hole{}, false
 	}
-	syncs := row.SyncSummary().OrZero()
-	mayBeReplicatedAgain := syncs.Rewinds > 1 || syncs.LastRewind != nil && syncs.LastRewind.After.Upstream < before.Source.End
-	return before, !mayBeReplicatedAgain
+	return before, !row.SyncSummary().OrZero().MayHaveRewoundBelow(before.Source.End)
 }
 
 // droppedBeforeSyncs counts the records that the group's checkpoint shows to be missing. Without a checkpoint, HolesOf has them.
