@@ -62,6 +62,15 @@ func (c *Cluster) IsCompacted(topic string) tristate.Value {
 	return tristate.Of(kafka.IsCompacted(e.Value))
 }
 
+// IsTiered reports whether the topic uses tiered storage (KIP-405).
+func (c *Cluster) IsTiered(topic string) tristate.Value {
+	setting := c.TopicSetting(topic, kafka.KeyRemoteStorage)
+	if setting.Unknown() {
+		return tristate.Unknown
+	}
+	return tristate.Of(setting.OrZero().Value == "true")
+}
+
 // HoleExcuse returns why a source offset may have no replica although no record is lost, as far as the settings show.
 func (row GroupPartition) HoleExcuse() loss.Excuse {
 	connector := row.SourceConnector()

@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -71,7 +70,8 @@ func (p *gappedPartition) hasDoubt() bool { return p.suspicion.Doubt != loss.NoD
 
 func (p *gappedPartition) query(depth loss.Depth) fetch.HoleQuery {
 	source := planner.ClusterPartition{Cluster: p.row.Flow.Source, TopicPartition: kafka.TopicPartition{Topic: p.row.Topic, Partition: p.row.Part}}
-	return fetch.HoleQuery{Source: source, Log: p.log, IsTiered: isSourceTiered(p.row), Holes: p.holes, From: p.from, Depth: depth}
+	isTiered := p.row.Flow.Src.IsTiered(p.row.Topic)
+	return fetch.HoleQuery{Source: source, Log: p.log, IsTiered: isTiered, Holes: p.holes, From: p.from, Depth: depth}
 }
 
 func (p *gappedPartition) take(count fetch.HoleCount) {
@@ -105,13 +105,4 @@ func stopOf(failure *planner.ReadFailure) snapshot.GapReadStop {
 		return snapshot.GapReadDenied
 	}
 	return snapshot.GapReadFailed
-}
-
-// isSourceTiered reports whether the source topic uses tiered storage (KIP-405).
-func isSourceTiered(row flow.GroupPartition) tristate.Value {
-	setting := row.Flow.Src.TopicSetting(row.Topic, kafka.KeyRemoteStorage)
-	if setting.Unknown() {
-		return tristate.Unknown
-	}
-	return tristate.Of(setting.OrZero().Value == "true")
 }

@@ -22,7 +22,7 @@ func findFirstUnexpired(ctx context.Context, s *session.Session, rows []flow.Gro
 	}
 	var queries []wire.ListOffsetsQuery
 	for _, row := range rows {
-		if offsetbounds.CountHeldOnlyBySource(row) == 0 || isSourceTiered(row) != tristate.No {
+		if offsetbounds.CountHeldOnlyBySource(row) == 0 || row.Flow.Src.IsTiered(row.Topic) != tristate.No {
 			continue
 		}
 		if sinceMs, isKnown := offsetbounds.UnexpiredSince(row); isKnown {

@@ -96,8 +96,8 @@ func (p *drafter) topicFacts(topic, target string) search.TopicFacts {
 		IsReturn:          p.sel.Reverse,
 		IsCompacted:       p.from.IsCompacted(topic) == tristate.Yes || p.to.IsCompacted(target) == tristate.Yes,
 		IgnoresTargetOnly: hasIgnoredTopics && (p.ignoresTargetOnly(target) || p.ignoresTargetOnly(topic)),
-		IsSourceTiered:    isTiered(p.from, topic),
-		IsTargetTiered:    isTiered(p.to, target),
+		IsSourceTiered:    p.from.IsTiered(topic) == tristate.Yes,
+		IsTargetTiered:    p.to.IsTiered(target) == tristate.Yes,
 	}
 	if !p.sel.NoMirrorMaker && target != "" {
 		facts.IsFiltered = p.flow.HasTransforms() || p.flow.ToleratesErrors()

@@ -38,11 +38,6 @@ func holdsNoRecord(c *flow.Cluster, topic string) bool {
 	})
 }
 
-// isTiered reports whether a topic is known to use tiered storage (KIP-405).
-func isTiered(c *flow.Cluster, topic string) bool {
-	return c.TopicSetting(topic, kafka.KeyRemoteStorage).OrZero().Value == "true"
-}
-
 // wasNeverWritten reports whether a topic exists and all its log end offsets are known to be 0. Unlike holdsNoRecord,
 // it is false for a topic that retention has emptied.
 func wasNeverWritten(c *flow.Cluster, topic string) bool {
