@@ -14,8 +14,8 @@ const (
 	// firstPageBytes is the default size of the first fetch from a partition. In benchmarks, 16 KB was slower with any
 	// network latency, and 256 KB only transferred more bytes.
 	firstPageBytes = 64 << 10
-	// singleRecordBytes has room for one batch of a Java producer with the default batch.size.
-	singleRecordBytes = 17 << 10
+	// SingleRecordBytes has room for one batch of a Java producer with the default batch.size.
+	SingleRecordBytes = 17 << 10
 	// maxScanPageBytes is the size up to which fetches double during a sequential scan.
 	maxScanPageBytes = 1 << 20
 	// batchesPerPage sizes a sequential fetch, as a multiple of the largest record batch seen. The last batch of a fetch response is
@@ -121,7 +121,7 @@ func (c *cache) fetchSize(from, to int64) int {
 	size := int64(c.firstSize)
 	if c.sizes.offsets == 0 {
 		if to == from+1 {
-			return min(c.firstSize, singleRecordBytes)
+			return min(c.firstSize, SingleRecordBytes)
 		}
 		return c.firstSize
 	}
@@ -130,7 +130,7 @@ func (c *cache) fetchSize(from, to int64) int {
 		scan := max(min(2*before.size, maxScanPageBytes), batchesPerPage*c.sizes.batch)
 		size = max(size, min(int64(scan), needed+min(needed, max(firstPageBytes, needed/4))))
 	} else if to == from+1 {
-		size = min(size, singleRecordBytes)
+		size = min(size, SingleRecordBytes)
 	} else {
 		size = max(size, min(needed, maxScanPageBytes))
 	}

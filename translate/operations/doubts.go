@@ -24,9 +24,6 @@ type DoubtReader struct {
 	hasBrowsed bool // it has looked for a few lost records among markers
 }
 
-// doubtPageBytes is the size of a partition's first fetch. It has room for one batch of a producer with the default batch.size.
-const doubtPageBytes = 17 << 10
-
 // A healthy estate has doubts too: markers, compaction, restarts and groups that lag. Those are only sampled. The rest of the
 // budget is for the doubts that a verdict depends on, and for the samples that have found a harm.
 const (
@@ -100,10 +97,11 @@ func (r *DoubtReader) read(ctx context.Context, s *session.Session, pass doubtPa
 	if pass.samples != nil {
 		limit = pass.samples.limit(limit)
 	}
-	if limit.Bytes < doubtPageBytes || limit.Time <= 0 || ctx.Err() != nil {
+	if limit.Bytes < fetch.SingleRecordBytes || limit.Time <= 0 || ctx.Err() != nil {
 		return false
 	}
-	used := measure(ctx, fetch.Options{CompareRecords: true, Budget: limit, PageBytes: doubtPageBytes, Unasked: &r.unasked}, fetchWith)
+	o := fetch.Options{CompareRecords: true, Budget: limit, PageBytes: fetch.SingleRecordBytes, Unasked: &r.unasked}
+	used := measure(ctx, o, fetchWith)
 	if r.budget.all.charge(used); pass.samples != nil {
 		pass.samples.charge(used)
 	}
