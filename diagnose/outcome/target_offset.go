@@ -55,7 +55,10 @@ func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snaps
 	if out.Outcome == finding.OutcomeResumes && !out.Moved && deleted.Max > 0 {
 		out.setUndetermined("exact", explainPossibleDeletion(row))
 	}
-	if offsets := offsetbounds.UnexplainedBeforeSyncs(row); out.Outcome == finding.OutcomeResumes && !out.Moved && offsets > 0 {
+	if out.Outcome != finding.OutcomeResumes || out.Moved {
+		return out
+	}
+	if offsets := offsetbounds.UnexplainedBeforeSyncs(row); offsets > 0 {
 		out.setUndetermined("exact", fmt.Sprintf("%s-%d on %s has no record for at least %s that the group has yet to consume. "+
 			"They are lost, or were an aborted transaction", row.TargetTopicName, row.Part, row.Flow.Target,
 			finding.CountWithNoun(offsets, "offset"))+offsetbounds.AdviceToSettle(row))

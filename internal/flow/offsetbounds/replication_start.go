@@ -60,14 +60,17 @@ func RecordsPassedOver(row flow.GroupPartition, b *Bounds) PassedOver {
 // If a checkpoint vouches for the group's offset, replication had begun earlier. Compared records then count only if they show
 // a loss, since reading more must not make a doubt of markers.
 func checkRecordsBeforeStart(row flow.GroupPartition, b *Bounds) (missing *finding.CountRange, why string) {
-	if missing, why = compareWithStart(row, b); why == "" || missing != nil {
-		return missing, why
-	}
-	if byOffsets := withoutComparison(row, b.SourceOffset); byOffsets.lowKnown && !byOffsets.isOnlyConfirmed {
+	if RecordComparison(row) == nil && b.hasVouchedLow() {
 		return nil, ""
 	}
-	return nil, why
+	missing, why = compareWithStart(row, b)
+	if why != "" && missing == nil && withoutComparison(row, b.SourceOffset).hasVouchedLow() {
+		return nil, ""
+	}
+	return missing, why
 }
+
+func (b *Bounds) hasVouchedLow() bool { return b.lowKnown && !b.isOnlyConfirmed }
 
 func compareWithStart(row flow.GroupPartition, b *Bounds) (missing *finding.CountRange, why string) {
 	f := row.Flow

@@ -37,11 +37,11 @@ func freshSavedOffset(row flow.GroupPartition) *snapshot.SavedOffset {
 
 // HasSavedOffset reports whether a state file that is kept current has an offset that a failover could set.
 func HasSavedOffset(row flow.GroupPartition) bool {
-	f, saved := row.Flow, freshSavedOffset(row)
-	if !row.SourceOffset().Known() { // a share group has no commit that could confirm an older entry
-		saved = savedOffsetsCache.PerFlow(f, newestSavedOffsets)[rowID{row.Group, row.Topic, row.Part}]
+	if f := row.Flow; !row.SourceOffset().Known() { // a share group has no commit that could confirm an older entry
+		saved := savedOffsetsCache.PerFlow(f, newestSavedOffsets)[rowID{row.Group, row.Topic, row.Part}]
 		return saved != nil && saved.TargetOffset >= 0 && f.Model.Snap.TakenAt-saved.Time <= FreshStateMs
 	}
+	saved := freshSavedOffset(row)
 	return saved != nil && saved.TargetOffset >= 0
 }
 
