@@ -83,7 +83,8 @@ func (r *DoubtReader) settleGaps(ctx context.Context, s *session.Session, partit
 	count(sample, func(p *gappedPartition) loss.Depth { return depthOfSample(p, isFirstOfRun) }, (*gappedPartition).hasDoubt)
 	r.hasBrowsed = true
 
-	hasLoss := lists.SetOf(lists.Filter(partitions, func(p *gappedPartition) bool { return p.holes.HasCountedLoss() }), (*gappedPartition).topic)
+	lossy := lists.Filter(partitions, func(p *gappedPartition) bool { return p.last.Holes.HasCountedLoss() })
+	hasLoss := lists.SetOf(lossy, (*gappedPartition).topic)
 	count(doubtPass{}, at(loss.Suspects), func(p *gappedPartition) bool { return hasLoss[p.topic()] && p.suspicion.Doubt > loss.AmongMarkers })
 	count(doubtPass{}, at(loss.OnlyUrgent), isUrgent) // those that a sample has made urgent, or that need more than their share
 

@@ -20,11 +20,10 @@ type gappedPartition struct {
 	log  search.Bounds
 	from int64 // holes that end at or below it concern nobody
 
-	holes       loss.Holes
-	suspicion   loss.Suspicion // of holes
+	last        fetch.HoleCount
+	suspicion   loss.Suspicion // of last.Holes
 	deleted     []loss.Hole    // counted earlier, and since deleted on the source
 	lastAborted *int64
-	last        fetch.HoleCount
 }
 
 func newGappedPartition(row flow.GroupPartition, earlier snapshot.GapRead) *gappedPartition {
@@ -71,11 +70,11 @@ func (p *gappedPartition) hasDoubt() bool { return p.suspicion.Doubt != loss.NoD
 func (p *gappedPartition) query(depth loss.Depth) fetch.HoleQuery {
 	source := planner.ClusterPartition{Cluster: p.row.Flow.Source, TopicPartition: kafka.TopicPartition{Topic: p.row.Topic, Partition: p.row.Part}}
 	isTiered := p.row.Flow.Src.IsTiered(p.row.Topic)
-	return fetch.HoleQuery{Source: source, Log: p.log, IsTiered: isTiered, Holes: p.holes, From: p.from, Depth: depth}
+	return fetch.HoleQuery{Source: source, Log: p.log, IsTiered: isTiered, Holes: p.last.Holes, From: p.from, Depth: depth}
 }
 
 func (p *gappedPartition) take(count fetch.HoleCount) {
-	p.last, p.holes, p.suspicion = count, count.Holes, count.Holes.Suspicion(p.log.Start, p.from)
+	p.last, p.suspicion = count, count.Holes.Suspicion(p.log.Start, p.from)
 	if count.LastAborted != nil {
 		p.lastAborted = new(max(*count.LastAborted, *cmp.Or(p.lastAborted, count.LastAborted)))
 	}
@@ -83,9 +82,9 @@ func (p *gappedPartition) take(count fetch.HoleCount) {
 
 // result keeps fewer holes for a service, which would otherwise collect them without end.
 func (p *gappedPartition) result(isRepeated bool) snapshot.GapRead {
-	counted := p.holes.AllCounted()
+	counted := p.last.Holes.AllCounted()
 	if isRepeated {
-		counted = p.holes.Counted()
+		counted = p.last.Holes.Counted()
 	}
 	read := snapshot.GapRead{Topic: p.row.Topic, Partition: p.row.Part, Holes: slices.Concat(p.deleted, counted), LastAborted: p.lastAborted}
 	switch {
