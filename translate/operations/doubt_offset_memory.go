@@ -77,8 +77,8 @@ func (m *offsetMemory) keep(f *flow.Flow, d finding.RecordDoubt, result *snapsho
 	(*m)[key] = settledOffset{result, offsetStateOf(rowOf(f, key.comparisonKey)), f.Model.Snap.TakenAt, f.Model.Snap.TakenAt}
 }
 
-// hasSettled reports whether a doubt need not be read again. A group that advances would raise the same doubt with each commit,
-// so a sample stands for it until the offset syncs show a new surplus, or the group passes the last one.
+// hasSettled reports whether an earlier comparison answers a doubt. A group that advances would raise the same doubt with each
+// commit, so a sample stands for it until the offset syncs show a new surplus, or the group passes the last one.
 func (m offsetMemory) hasSettled(f *flow.Flow, d finding.RecordDoubt) bool {
 	earlier, exists := m[offsetKey{f.Name(), keyOfDoubt(d)}]
 	if !exists || f.Model.Snap.TakenAt-earlier.readAtMs >= maxComparisonAge.Milliseconds() {

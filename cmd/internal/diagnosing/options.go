@@ -125,8 +125,8 @@ func (o *Options) InputFiles(more ...string) []string {
 
 // AddRecordFlags adds --records, --read-budget and --read-rate, which control the reading of source and target records.
 func (o *Options) AddRecordFlags(c *cobra.Command) {
-	c.Flags().BoolVar(&o.Records, "records", false, "compare the records for all offsets, to count skipped records and duplicates exactly; needs Read on the topics. "+
-		"By default, up to 64 MB are read where the offsets leave a doubt; --records=false forbids that too")
+	c.Flags().BoolVar(&o.Records, "records", false, "compare the records for all offsets, to count skipped records and duplicates exactly; "+
+		"needs Read on the topics. By default, up to 64 MB are read where the offsets leave a doubt; --records=false forbids that too")
 	o.recordsFlag = c.Flags().Lookup("records")
 	c.Flags().StringVar(&o.ReadBudget, "read-budget", cmdline.DefaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long"+cmdline.AutoBudgetUsage)
 	o.AddReadRateFlag(c)
