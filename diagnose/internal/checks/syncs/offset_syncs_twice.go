@@ -181,10 +181,10 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	f, inUse := a.f, syncsTopicOf(a.f)
 	partitions, groups := partitionsWithoutOldSyncs(f)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s is configured to use %s, but there is a second offset-syncs topic: %s",
+		Cause: fmt.Sprintf("%s is set to use %s, but there is also %s",
 			f.Name(), topicOnClusterText(inUse), topicOnClusterText(a.topic)),
-		Consequence: "In " + finding.CountWithNoun(partitions, "partition") + ", some committed offsets are not " +
-			"translated, because their offset syncs are in a topic that MirrorMaker 2 no longer reads.",
+		Consequence: "In " + finding.CountWithNoun(partitions, "partition") + ", some offsets are not " +
+			"translated, because their offset syncs are no longer read.",
 	}
 	fd.AddEvidence("in use", topicSummaryText(f, inUse))
 	fd.AddEvidence("the other", topicSummaryText(f, a.topic))
