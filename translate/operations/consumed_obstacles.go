@@ -6,8 +6,10 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -106,4 +108,26 @@ func obstaclesAfter(consumed map[kafka.TopicPartition][]groupConsumption, f *flo
 		}
 	}
 	return found
+}
+
+// addStoredConsumption tells each request how far the state files say that its group has read on the target. Their writer may have
+// had a history that this run lacks. An entry no longer holds for a group that was rewound on the source.
+func addStoredConsumption(ctx context.Context, s *session.Session, files []*ProofFile, f *flow.Flow, requests []planner.TranslationRequest) {
+	hasReadOnTarget := func(t storedTranslation) bool {
+		return t.entry != nil && t.grade.Assumptions&proof.AssumeConsumedEarlier != 0 && t.isOfSource(f)
+	}
+	stored := lists.FlatMap(files, func(file *ProofFile) []storedTranslation { return lists.Filter(file.translations, hasReadOnTarget) })
+	if len(stored) == 0 {
+		return
+	}
+	byKey := map[comparisonKey]*planner.TranslationRequest{}
+	for i := range requests {
+		byKey[keyOf(&requests[i])] = &requests[i]
+	}
+	for _, t := range withIntactTarget(ctx, s, f, stored) {
+		x := byKey[comparisonKey{t.Group, kafka.TopicPartition{Topic: t.Topic, Partition: t.Partition}}]
+		if x != nil && t.SourceOffset <= x.Offset {
+			x.ConsumedOnTarget = max(x.ConsumedOnTarget, t.entry.ConsumedOnTarget())
+		}
+	}
 }

@@ -179,6 +179,7 @@ func (r *DoubtReader) translate(
 		return fetch.Stats{}, withKind(err)
 	}
 	requests = slices.DeleteFunc(requests, func(x planner.TranslationRequest) bool { _, isWanted := byKey[keyOf(&x)]; return !isWanted })
+	addStoredConsumption(ctx, s, r.Comparer.Files, f.Flow, requests)
 
 	f.ledgers = cmp.Or(f.ledgers, r.Comparer.optionsFor(f.Name(), f.Dst).Ledgers, &fetch.Ledgers{})
 	f.records = cmp.Or(f.records, &fetch.RecordStore{Now: time.Now})

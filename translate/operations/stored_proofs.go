@@ -240,10 +240,12 @@ func savedOffset(f *flow.Flow, e *statefile.Entry) snapshot.SavedOffset {
 
 // validTranslations returns those for a flow, unless a topic was recreated or the target may have been truncated.
 func (p *ProofFile) validTranslations(ctx context.Context, s *session.Session, f *flow.Flow) []storedTranslation {
-	ofSource := lists.Filter(p.translations, func(t storedTranslation) bool {
-		return t.flow == f.Name() && t.topicID != "" && t.topicID == f.Src.TopicID(t.Topic)
-	})
-	return withIntactTarget(ctx, s, f, ofSource)
+	return withIntactTarget(ctx, s, f, lists.Filter(p.translations, func(t storedTranslation) bool { return t.isOfSource(f) }))
+}
+
+// isOfSource reports whether the translation is for a flow, and for the source topic as it is now.
+func (t storedTranslation) isOfSource(f *flow.Flow) bool {
+	return t.flow == f.Name() && t.topicID != "" && t.topicID == f.Src.TopicID(t.Topic)
 }
 
 // withIntactTarget returns the translations whose target topic was neither recreated nor truncated since.
