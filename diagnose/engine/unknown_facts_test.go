@@ -78,6 +78,7 @@ func codesWithout(all, removed []finding.Code) []finding.Code {
 // otherNames lists the codes under which the same failure is reported once the fact that singles it out is unknown.
 var otherNames = map[finding.Code]finding.Code{
 	codes.TargetLacksRecords:       codes.ReplicationStalled, // the target is empty, and nothing shows that it once had the records
+	codes.ReplicationLagging:       codes.ReplicationStalled, // nothing is replicated, and the quota that explains it is not known
 	codes.RecordsDiffer:            codes.RecordsRejected,    // records are missing, and the log says that they were too large
 	codes.OffsetCopiedUntranslated: codes.KnownBug,           // an untranslated offset is the symptom of KAFKA-12635
 }
@@ -89,6 +90,8 @@ func trueFaultOf(name string) finding.Code {
 		return codes.ReplicationStalled
 	case strings.Contains(name, "rejected-checkpoint-config"): // the worker still stores the previous configuration
 		return codes.CheckpointConnectorNotWorking
+	case strings.Contains(name, "formats/12/"): // a recreated topic: the compared records show the same loss as the timestamps
+		return codes.WouldSkipRecords
 	}
 	return 0
 }

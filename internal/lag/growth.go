@@ -156,6 +156,7 @@ func (p *Progress) Under(load Load, quotas []int64, deadlines Deadlines) *Progre
 		return p
 	}
 	growing := *p
+	growing.IsStarved = p.State == Stalled
 	growing.State, growing.Standstill, growing.CatchUp, growing.StaleStoredOffsetMs = Growing, Standstill{}, CatchUp{Length: Long}, 0
 	return &growing
 }

@@ -106,6 +106,17 @@ func TestLagGrowsOnlyIfThatOfTheFlowDoes(t *testing.T) {
 	}
 }
 
+func TestPartitionThatAQuotaLeavesUntouchedIsStarved(t *testing.T) {
+	slow, untouched := backlog{300, 300_000, 1000, 100}.observe(), backlog{300, 50, 0, 0}.observe(syncedAgo(5*minute))
+	var load Load
+	load.Add(new(Measure(slow, nil)))
+	for o, want := range map[*Observation]bool{slow: false, untouched: true} {
+		if got := new(Measure(o, nil)).Under(load, []int64{100_000}, o.Deadlines); got.State != Growing || got.IsStarved != want {
+			t.Errorf("%s, starved: %t, want %t", got.State, got.IsStarved, want)
+		}
+	}
+}
+
 func TestObservationsShowGrowthDespiteEventTimes(t *testing.T) {
 	now := backlog{86_400, 300_000, 0, 100}.observe()
 	earlier := Measure(observe(-3*minute, backlogNext+120_000, backlogNext-18_000, backlogNext-18_000), nil)

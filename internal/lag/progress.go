@@ -46,6 +46,8 @@ type Progress struct {
 	Standstill      Standstill
 	CatchUp         CatchUp
 	OpenTransaction OpenTransaction
+	// IsStarved is set beside Growing if the partition would be Stalled but for the quota that explains it.
+	IsStarved bool
 
 	trend           trend
 	awaitsTurn      bool

@@ -37,6 +37,9 @@ func (p growingLag) Finding() *finding.Finding {
 			describeBacklog(p.row), finding.FormatCount(int64(load.Produced*60))),
 		Consequence: "If you fail over, the unreplicated records are missing on " + f.Target + ".",
 	}
+	if activity.Progress(p.row).IsStarved { // a quota explains that, but does not excuse it
+		fd.Severity = finding.Error
+	}
 	fd.AddEvidence("replication lag", activity.Progress(p.row).Records)
 	fd.Confirm(sourceOffsetsCommand(p.row, "the log end offset"))
 	fd.Confirm(targetOffsetsCommand(p.row, "the log end offset, which grows more slowly"))
