@@ -53,8 +53,8 @@ func isTypeInScope(f *flow.Flow, g *snapshot.Group) bool {
 		return false
 	}
 	rows := replicatedRowsOf(f, g)
-	isRunning := f.Src.GroupHasMembers(g.ID) || slices.ContainsFunc(rows, outcome.StillCommits)
-	return isRunning && (len(rows) > 0 || hasUnreadOffsets(g)) && !runsOnTarget(f, g.ID)
+	mayBeRunning := f.Src.GroupHasMembers(g.ID) || g.State.Unknown() || slices.ContainsFunc(rows, outcome.StillCommits)
+	return mayBeRunning && (len(rows) > 0 || hasUnreadOffsets(g)) && !runsOnTarget(f, g.ID)
 }
 
 // hasUnreadOffsets reports whether it is unknown which topics the group consumes.
