@@ -18,5 +18,6 @@ refresh.topics.interval.seconds = 2
 replication.factor = 1
 $(printf '%s.replication.factor = 1\n' {checkpoints,heartbeats,offset-syncs}.topic {config,offset,status}.storage)
 PROPERTIES
-fixtures/lab/lab.sh mm2 mm2 4.1.1 "$work/large.properties"
+# The default heap does not hold the records that MirrorMaker 2 has fetched when the target is slower than the source.
+MM2_HEAP=1g fixtures/lab/lab.sh mm2 mm2 4.1.1 "$work/large.properties"
 LAB_PAIR=127.0.0.1:23400,127.0.0.1:23402 lab_test ./translate/fetch '^TestLab$'
