@@ -71,7 +71,7 @@ func (c *Client) DescribeGroups(ctx context.Context, groups []GroupIDAndType) ma
 			}
 			slices.Sort(ids)
 		}
-		for id, r := range c.describeAs(ctx, t, ids) {
+		for id, r := range c.describeAs(ctx, t, ids, open) {
 			if r.Exists || !out[id].Exists {
 				out[id] = r
 			}
@@ -80,8 +80,9 @@ func (c *Client) DescribeGroups(ctx context.Context, groups []GroupIDAndType) ma
 	return out
 }
 
-// describeAs describes the groups with the API for group type t. If the broker lacks that API, they are reported as nonexistent.
-func (c *Client) describeAs(ctx context.Context, t kafka.GroupType, ids []string) map[string]GroupDescription {
+// describeAs describes the groups with the API for group type t. If the broker lacks that API, those whose type is only a guess are
+// reported as nonexistent. The others were listed, so their state is unknown.
+func (c *Client) describeAs(ctx context.Context, t kafka.GroupType, ids []string, isGuess map[string]bool) map[string]GroupDescription {
 	out := make(map[string]GroupDescription, len(ids))
 	var mu sync.Mutex
 	d := describers[t]
@@ -127,7 +128,7 @@ func (c *Client) describeAs(ctx context.Context, t kafka.GroupType, ids []string
 		switch {
 		case err == errGroupDoesNotExist:
 			out[id] = deadGroup
-		case t != kafka.TypeClassic && ErrorCodeOf(err) == kafka.UnsupportedVersion:
+		case t != kafka.TypeClassic && ErrorCodeOf(err) == kafka.UnsupportedVersion && isGuess[id]:
 			out[id] = deadGroup
 		default:
 			out[id] = GroupDescription{State: kafka.StateUnknown, Err: c.groupError(err, id)}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -109,4 +110,16 @@ func TestGroupTypes(t *testing.T) {
 		c := withShortRetries(open(t, k.ListenAddrs(), nil))
 		checkGroupTypes(t, c, k.ListenAddrs(), "orders", "", true)
 	})
+}
+
+// A group that the broker has listed exists, even if the broker lacks the request that would describe it.
+func TestListedGroupThatCannotBeDescribedIsUnknown(t *testing.T) {
+	c := open(t, fake(t, kfake.MaxVersions(kversion.V4_0_0())).ListenAddrs(), nil)
+	got := c.DescribeGroups(ctx(t), []GroupIDAndType{{ID: "listed", Type: kafka.TypeStreams}, {ID: "guessed"}})
+	if r := got["listed"]; ErrorCodeOf(r.Err) != kafka.UnsupportedVersion || r.State != kafka.StateUnknown {
+		t.Errorf("listed: %+v", r)
+	}
+	if r := got["guessed"]; r.Err != nil || r.Exists {
+		t.Errorf("guessed: %+v", r)
+	}
 }
