@@ -2,5 +2,5 @@
 # The first screen of diagnose on simulated estates is no worse than it has been, and a faulty diagnosis would show.
 . .ci/common.sh
 
-MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^Test(ScoreHasNotFallen|KnownFalseExitCodes0)$'
+MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^Test(Score.*HasNotFallen|KnownFalseExitCodes0.*)$'
 go test -count=1 -timeout 0 -v ./cmd/internal/estates -run '^TestDeliberateFaults$' -faults

@@ -257,7 +257,7 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 		return unknownAt(stage, "settings", f.Settings().UnknownReason)
 	case assigned.Known() && links.AwaitsFirstRound(f):
 		// In any version, a task that has just started has not written checkpoints yet.
-		return pendingAt(stage, "no checkpoint yet: the task has just started")
+		return waitingFor(stage, links.Checkpoint(row), "no checkpoint yet: the task has just started")
 	case !translation.Known:
 		why := "no checkpoint; possible causes: the committed offset is older than the offset syncs that the task " +
 			"still holds (MM2D-206), or the task writes no checkpoint (MM2D-214): " + translation.Why

@@ -1,6 +1,7 @@
 package estates
 
 import (
+	"iter"
 	"slices"
 	"testing"
 	"time"
@@ -148,8 +149,13 @@ var knownFalseExit0 = map[uint64]bool{
 }
 
 func TestKnownFalseExitCodes0(t *testing.T) {
-	for seed, want := range pace.SampleMap(knownFalseExit0, 4) {
-		r, err := play(flows.Draw(seed), t.TempDir(), everyLook, false)
+	expectFalseExitCodes0(t, flows.Draw, pace.SampleMap(knownFalseExit0, 4))
+}
+
+func expectFalseExitCodes0(t *testing.T, draw func(uint64) *flows.Scenario, known iter.Seq2[uint64, bool]) {
+	t.Helper()
+	for seed, want := range known {
+		r, err := play(draw(seed), t.TempDir(), everyLook, false)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -157,6 +163,16 @@ func TestKnownFalseExitCodes0(t *testing.T) {
 			t.Errorf("seed %d has a false exit code 0: %t, want %t", seed, got, want)
 		}
 	}
+}
+
+// knownFalseExit0WithPast is the same for the second mix.
+var knownFalseExit0WithPast = map[uint64]bool{
+	500050: false, // a streams group runs
+	500079: false, // the checkpoints topic was deleted just after a restart
+}
+
+func TestKnownFalseExitCodes0WithPast(t *testing.T) {
+	expectFalseExitCodes0(t, flows.DrawWithPast, pace.SampleMap(knownFalseExit0WithPast, 1))
 }
 
 func screenAt(t *testing.T, s *flows.Scenario, moment time.Duration, input flows.Input, actions ...flows.Action) screen {

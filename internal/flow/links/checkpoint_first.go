@@ -20,7 +20,7 @@ func judgeFirstCheckpoint(row flow.GroupPartition) Link {
 		return inDoubt("the group is assigned to a checkpoint task and its committed offset is translatable, but it has no " +
 			"checkpoint. Either its first commit is very recent, or the task writes no checkpoint (MM2D-214). One snapshot cannot show which")
 	case AwaitsFirstRound(f), mayBeUndiscovered, IsCheckpointCurrent(f, f.LastCheckpointTime()):
-		return Link{State: Waiting}
+		return Link{State: Waiting, IsDelayed: f.CheckpointSummary.Absent()} // without its topic, nothing shows that a checkpoint can come
 	}
 	return unknown(snapshot.Undetermined("it has no checkpoint, and no other group has got one lately"))
 }
