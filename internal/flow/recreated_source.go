@@ -27,6 +27,19 @@ func (f *Flow) MayHaveRecreatedSources() bool {
 	return f != nil && len(f.LateFirstRecords)+len(f.RecordsAtZero) > 0
 }
 
+// HasRecordsOfOldSource reports whether the timestamps prove that the target partition begins with the records of an earlier source
+// topic. A comparison would take them for another producer's, and the new topic's first records for dropped ones.
+func (row GroupPartition) HasRecordsOfOldSource() bool {
+	if !row.Flow.MayHaveRecreatedSources() {
+		return false
+	}
+	if late := row.Recreation().LateStart; late != nil {
+		return late.MinStart > 0
+	}
+	first := row.firstRecordOfNewTopic()
+	return first != nil && !row.mayBeDatedAhead(first)
+}
+
 // firstRecordOfNewTopic returns nil unless the source's first record is newer than both an offset sync at or above its offset, and
 // its supposed replica. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
 func (row GroupPartition) firstRecordOfNewTopic() *snapshot.FirstRecordTimes {

@@ -53,7 +53,7 @@ func replicatedPartitions(model *flow.Model) map[*flow.Flow][]flow.GroupPartitio
 
 func (r *DoubtReader) partitionsWithHoles(rows []flow.GroupPartition) (partitions []*gappedPartition) {
 	for _, row := range rows {
-		if row.SyncSummary().OrZero() == nil || row.TargetEnd().OrZero() == 0 {
+		if row.SyncSummary().OrZero() == nil || row.TargetEnd().OrZero() == 0 || row.HasRecordsOfOldSource() {
 			continue
 		}
 		earlier := r.gaps.recall(row)

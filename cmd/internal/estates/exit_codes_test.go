@@ -3,6 +3,7 @@ package estates
 import (
 	"iter"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -136,6 +137,15 @@ func TestRunningGroupIsLeftToPassTheGapOfARecreatedTopic(t *testing.T) {
 	got := screenAt(t, s, s.PlantedAt()+time.Minute, s.OwnInput())
 	if got.verdict() != "BROKEN MM2D-113" || !shows(got.text, "Fix Let the group consume") {
 		t.Errorf("want only MM2D-113, and no step that deletes:\n%s", got.text)
+	}
+}
+
+// The target's records of the old topic match none on the source, but the groups have consumed them.
+func TestRecordsOfARecreatedTopicAreNeitherDroppedNorSkipped(t *testing.T) {
+	s := flows.DrawWithPast(500021)
+	got := screenAt(t, s, s.PlantedAt()+35*time.Second, s.OwnInput())
+	if !strings.HasPrefix(got.verdict(), "BROKEN MM2D-113") || got.hasCode(codes.RecordsDropped) || got.hasCode(codes.WouldSkipRecords) {
+		t.Errorf("want MM2D-113 without MM2D-123 and MM2D-404:\n%s", got.text)
 	}
 }
 

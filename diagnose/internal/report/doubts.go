@@ -20,7 +20,7 @@ func addDoubts(r *finding.Report, f causes.Flow) {
 	}
 	add := func(rows []causes.Row, isUnknownWithoutRecords func(causes.Row) bool, doubtOf func(causes.Row) (finding.RecordDoubtKind, int64)) {
 		for _, row := range rows {
-			if row.Partition.Part < 0 || offsetbounds.RecordComparison(row.Partition) != nil {
+			if row.Partition.Part < 0 || offsetbounds.RecordComparison(row.Partition) != nil || row.Partition.HasRecordsOfOldSource() {
 				continue
 			}
 			doubt := finding.RecordDoubt{Flow: f.Name(), Group: row.Partition.Group, Topic: row.Partition.Topic, Partition: row.Partition.Part}
