@@ -81,6 +81,8 @@ func (hs Holes) suspicionOf(h Hole, logStart int64) Suspicion {
 		s.Doubt, s.IsUrgent = NothingFits, true
 	case hs.Excuse != Compaction && h.lacksExpectedMarkers(hs.Excuse):
 		s.Doubt, s.IsUrgent = MayBeDropped, true
+	case hs.Excuse != Compaction && isRare && h.wasRead(): // nothing shows a transaction, and the first marker would end the count
+		s.Doubt, s.IsUrgent = MayBeDropped, true
 	case hs.Excuse != Compaction && (isRare || standsOut):
 		s.Doubt, s.IsUrgent = MayBeDropped, standsOut && hs.toleratesErrors
 	case h.ExceedsMarkers():

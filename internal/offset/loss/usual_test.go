@@ -81,3 +81,16 @@ func TestSampleWithTooFewMarkersMakesALongHoleUrgent(t *testing.T) {
 		}
 	}
 }
+
+// A sample of this length would meet few markers by chance, so their absence alone says little.
+func TestSmallHoleIsReadUntilItShowsAMarker(t *testing.T) {
+	for markers, wantUrgent := range map[int64]bool{0: true, 1: false} {
+		e := evidenceOf(Markers, 0, 0, 8005, 7992)
+		sampled := Between(proof.OffsetPair{}, proof.OffsetPair{Source: 8005, Target: 7992})
+		sampled.Counted, sampled.Records = proof.Range{End: 600}, 600-markers
+		e.Counted = []Hole{sampled}
+		if got := Find(e).Suspicion(0, 0); got.IsUrgent != wantUrgent {
+			t.Errorf("with %d markers: %+v", markers, got)
+		}
+	}
+}
