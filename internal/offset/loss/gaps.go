@@ -63,10 +63,6 @@ func FindGaps(e Evidence) (gaps Gaps) {
 		if gap.Time = 0; !gap.IsAtEnd {
 			gap.Time = timeOf(h, e.Tracked, synced)
 		}
-		// Each compaction makes the oldest offset sync a later one, so that date would end the acceptance of the gap.
-		if isBeforeSyncs := h.Source.Start < synced[0].Upstream; isBeforeSyncs && e.FirstRecordTime > 0 {
-			gap.Time = e.FirstRecordTime
-		}
 		switch open := holes.openOffsets(h); {
 		case missing.Min > 0 && e.Excuse.ExpectsEveryRecord():
 			gaps.Lost = append(gaps.Lost, gap)
