@@ -64,7 +64,8 @@ func (l *locator) findHoles(ctx context.Context, searches []*holeSearch, rereade
 			Holes:    s.holes,
 			From:     l.lowestCommit(s.indexes),
 		}
-		if l.opts.ComparisonBytes == nil { // otherwise the caller rations what nothing speaks against
+		// A caller may ration what nothing speaks against. A diagnosis would warn of each hole that may be a rejected record.
+		if l.opts.ComparisonBytes == nil || l.opts.Unasked != nil && p.syncs.ToleratesErrors {
 			query.Depth = loss.Thorough
 		}
 		// A hole that cannot be read stays possible, so a failure needs no report of its own.
