@@ -2,13 +2,18 @@ package operations_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -66,6 +71,18 @@ func TestRecordsSettleTheDoubtsAboutAnOffset(t *testing.T) {
 		"a loss that the checkpoint shows":      {"", func(e *estate) { droppedLongAgo(e, 607) }, "misses 64 to 750", "misses 500"},
 		"a loss that a coarse checkpoint hides": {readCommitted, func(e *estate) { droppedLongAgo(e, 1) }, "", "misses 500"},
 		"a loss, or an aborted transaction":     {readCommitted, func(e *estate) { droppedLongAgo(e, 607) }, "unknown", "misses 500"},
+		"a few scattered records, in a range that is longer than a sample": {"", func(e *estate) {
+			e.recordBytes = 1024
+			e.replicateWithoutSyncs("orders", 3000)
+			for range 3 {
+				e.drop("orders", 1)
+				e.replicateWithoutSyncs("orders", 700)
+			}
+			e.replicate("orders", 100)
+			e.create("payments")
+			e.transact("payments", 1, kgo.TryCommit, true) // so that the offsets without a replica may be markers
+			e.syncGroup("audit", "orders", 2500, 1)
+		}, "", "misses 3"},
 		"below the oldest offset sync": {"", func(e *estate) {
 			e.replicateWithoutSyncs("orders", 900)
 			e.replicate("orders", 100)
@@ -174,5 +191,30 @@ func TestOffsetInTieredStorageIsNotSearched(t *testing.T) {
 	e.startLocalLogAt(1400)
 	if got := harmOf(e.snapshot(oneRun())); got != "" || e.fetchesOfUsers.Load() > 0 && e.lowestFetched.Load() < 1400 {
 		t.Errorf("%q after a fetch at offset %d", got, e.lowestFetched.Load())
+	}
+}
+
+// The fix of MM2D-404 turns sync off and rewinds the group. Its checkpoint still lies above the other producer's records.
+func TestSyncThatWouldSkipRecordsIsNotTurnedOnAgain(t *testing.T) {
+	e := newEstate(t, "emit.checkpoints.enabled = true\nsync.group.offsets.enabled = false\n")
+	e.create("orders")
+	e.recordBytes = 512
+	e.replicateWithoutSyncs("orders", 3000)
+	e.arriveWithoutSyncs("orders", e.records("orders", 60))
+	e.replicateWithoutSyncs("orders", 4000)
+	e.replicate("orders", 200)
+	e.syncGroup("audit", "orders", 7100, 7061)
+	fakekafka.Commit(t, kadm.NewClient(e.onTarget), "audit", fakekafka.Offset("a.orders", 0, 3000))
+	report, _ := engine.Run(e.snapshot(oneRun()), engine.Options{})
+	disabled := lists.FindOrZero(report.Findings, func(f finding.Finding) bool { return f.Code == codes.GroupOffsetSyncDisabled })
+	if len(disabled.Fixes) == 0 || !strings.HasPrefix(disabled.Fixes[0].Text, "Keep group offset sync disabled for now") {
+		t.Errorf("%s: %+v", report.Summary.Text, disabled.Fixes)
+	}
+
+	// The journal of that fix proves the group's offset, and says nothing about the checkpoint.
+	snap := e.snapshot(forbidden())
+	snap.Flows[0].StoredProofs = []snapshot.StoredProof{{Group: "audit", Topic: "orders", SourceOffset: 7100, SafeOffset: 3000, WasCommitted: true}}
+	if report, _ = engine.Run(snap, engine.Options{}); len(report.Doubts) != 1 || report.Doubts[0].Kind < finding.PassedSurplus {
+		t.Errorf("beside a journal: %+v", report.Doubts)
 	}
 }

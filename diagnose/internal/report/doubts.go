@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -67,6 +68,10 @@ func doubtOfReplicated(row causes.Row) (kind finding.RecordDoubtKind, offsets in
 	}
 	if kind == finding.NoRecordDoubt && resume.HasOpenDoubt() && offsetbounds.AbsentRecords(partition).Deleted.Max > 0 {
 		kind = finding.UnvouchedOffset // the target may have deleted its next records
+	}
+	// The fix would turn sync on, which may be off because the checkpoints skip records.
+	if row.Result.Status == codes.GroupOffsetSyncDisabled.String() && offsetbounds.CheckpointAssumesRepeats(partition) {
+		return max(kind, finding.PassedSurplus), offsets
 	}
 	if resume.TargetOffset == nil || offsetbounds.IsTargetOffsetProved(partition) {
 		return kind, offsets

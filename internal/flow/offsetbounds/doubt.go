@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -42,6 +43,17 @@ func PassedRepeats(row flow.GroupPartition, offset int64) int64 {
 		return 0
 	}
 	return repeats.records
+}
+
+// CheckpointAssumesRepeats reports whether the checkpoint that group offset sync would commit is safe only if a surplus below it
+// consists of duplicates.
+func CheckpointAssumesRepeats(row flow.GroupPartition) bool {
+	commit := row.SourceOffset().ValueOr(-1)
+	if commit < 0 || !row.Checkpoint().Known() {
+		return false
+	}
+	due := row.PendingCommit(commit)
+	return PassedRepeats(row, due) > 0 || assessOffset(row, Of(row, commit), due).Grade.Assumptions&proof.AssumeSurplusIsRepeat != 0
 }
 
 // MayBeSettled reports whether more reading could settle a doubt about the row: its records were not compared, and nothing has
