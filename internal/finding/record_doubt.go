@@ -16,6 +16,7 @@ const (
 	// UnvouchedOffset is a commit below the oldest offset sync, against which nothing speaks.
 	UnvouchedOffset
 	// PassedRestart is an offset above a restart of MirrorMaker 2, which explains why the target has more offsets there.
+	// Any surplus in a compacted topic counts as this.
 	PassedRestart
 	// PassedSurplus is an offset above more target offsets than the source has, which no offset sync explains.
 	PassedSurplus

@@ -218,3 +218,14 @@ func TestSyncThatWouldSkipRecordsIsNotTurnedOnAgain(t *testing.T) {
 		t.Errorf("beside a journal: %+v", report.Doubts)
 	}
 }
+
+func TestSurplusInACompactedTopicIsOnlySampled(t *testing.T) {
+	for policy, want := range map[string]finding.RecordDoubtKind{"delete": finding.PassedSurplus, "compact": finding.PassedRestart} {
+		e := newEstate(t, syncsGroups)
+		e.create("orders", "cleanup.policy="+policy)
+		withSurplus(e)
+		if report, _ := engine.Run(e.snapshot(forbidden()), engine.Options{}); len(report.Doubts) != 1 || report.Doubts[0].Kind != want {
+			t.Errorf("%s: %+v, want the kind %d", policy, report.Doubts, want)
+		}
+	}
+}

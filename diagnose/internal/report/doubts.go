@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // addDoubts lists the offsets of a flow whose records are worth comparing.
@@ -77,6 +78,9 @@ func doubtOfReplicated(row causes.Row) (kind finding.RecordDoubtKind, offsets in
 		return kind, offsets
 	}
 	switch repeats := offsetbounds.PassedRepeats(partition, *resume.TargetOffset); {
+	case resume.AssumesRepeats && partition.IsSourceCompacted() == tristate.Yes:
+		// Compaction removes the origins of replicas, so more than a sample seldom shows whose records these are.
+		return max(kind, finding.PassedRestart), max(offsets, repeats)
 	case resume.AssumesRepeats && kind < finding.PassedSurplus:
 		return finding.PassedSurplus, repeats
 	case repeats > 0 && kind < finding.PassedRestart:
