@@ -27,7 +27,7 @@ func DoubtAboutRecords(row flow.GroupPartition) (_ finding.RecordDoubtKind, offs
 	switch fits := losesOffsetsHarmlessly(row); {
 	case droppedBeforeSyncs(row, commit).Min > 0, before.ExceedsMarkers() && !fits:
 		return finding.DecisiveDoubt, before.Size()
-	case before.Size() > 0 && !fits:
+	case (before.Size() > 0 || row.SourceConnector().ToleratesErrors()) && !fits: // a coarse checkpoint hides dropped records
 		return finding.DeficitAhead, before.Size()
 	}
 	return finding.UnvouchedOffset, before.Source.Len()
