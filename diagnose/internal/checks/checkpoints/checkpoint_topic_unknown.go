@@ -35,7 +35,31 @@ func findNameMismatch(f *flow.Flow) check.Problem {
 	if p, isMisnamed := checkpointsMisnamed(f); isMisnamed {
 		return p
 	}
+	if namingMismatch(f).isRecent {
+		return recentNameMismatch{flow: f}
+	}
 	return nil
+}
+
+// recentNameMismatch is a disagreement that may end by itself. Until then, nothing shows that offsets are renewed.
+type recentNameMismatch struct {
+	flow *flow.Flow
+}
+
+func (p recentNameMismatch) Finding() *finding.Finding {
+	fd := &finding.Finding{
+		Severity:    finding.Warning,
+		Kind:        finding.KindQuestion,
+		Cause:       "the source and checkpoint connectors have different replication policies, but one of them has just been changed",
+		Consequence: "Until they have the same, no group gets new offsets on " + p.flow.Target + ".",
+	}
+	fd.AddEvidence("changed", finding.FormatAge(p.flow.Model.SnapshotEndMs-p.flow.RunningConfig.OrZero().Time)+" ago")
+	fd.Confirm(repair.ConsumeCheckpointsCommand(p.flow))
+	return fd
+}
+
+func (recentNameMismatch) Fixes(check.MergedFinding) []repair.Fix {
+	return repair.KafkaFix("Is the change still being applied? If not, run diagnose again in a minute for the fix.", flow.StartupGraceMs)
 }
 
 // namesUnknownReason returns why the topic names in the checkpoints cannot be compared with the target's topics, or nil if

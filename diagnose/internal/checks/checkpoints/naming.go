@@ -15,6 +15,7 @@ import (
 type namingConflict struct {
 	proved             bool // the two connectors are known to use different names
 	maybe              bool // the policy classes differ, and the naming scheme of one is unknown
+	isRecent           bool // they would, but the change of configuration may have reached only one connector so far
 	targetTopicsDiffer bool // target topic names differ, not only internal topic names
 	description        string
 	evidence           finding.NamedValues
@@ -30,10 +31,6 @@ func namingMismatch(f *flow.Flow) namingConflict {
 	if !hasSourcePolicy || !hasCheckpointPolicy {
 		return namingConflict{}
 	}
-	configuredAt := f.RunningConfig.OrZero().Time
-	if configuredAt > 0 && f.Model.SnapshotEndMs-configuredAt < flow.StartupGraceMs {
-		return namingConflict{} // a configuration change may have reached only one connector so far
-	}
 	n := namingConflict{source: src}
 	sourceName, hasSourceName := src.FormatRemoteTopic(f.Source, "orders")
 	checkpointName, hasCheckpointName := chk.FormatRemoteTopic(f.Source, "orders")
@@ -42,6 +39,9 @@ func namingMismatch(f *flow.Flow) namingConflict {
 		n.proved = n.targetTopicsDiffer || syncsTopicDiffers(f, src, chk)
 	} else {
 		n.maybe = src.Class != chk.Class
+	}
+	if configuredAt := f.RunningConfig.OrZero().Time; configuredAt > 0 && f.Model.SnapshotEndMs-configuredAt < flow.StartupGraceMs {
+		return namingConflict{isRecent: n.proved}
 	}
 	n.evidence, n.requiredSettings = differingPolicySettings(f)
 	n.description = fmt.Sprintf("MirrorSourceConnector names target topics using %s, but "+
