@@ -149,6 +149,24 @@ func TestRecordsOfARecreatedTopicAreNeitherDroppedNorSkipped(t *testing.T) {
 	}
 }
 
+// Nothing shows whether the groups have consumed the old topic's records, so --records may doubt their offsets, but no more.
+func TestComparedRecordsOfARecreatedTopicProveNoSkip(t *testing.T) {
+	s := flows.DrawWithPast(600378)
+	site, err := serve(s, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer site.Close()
+	site.RunUntil(s.PlantedAt() + 8*time.Minute + 50*time.Second)
+	args, err := site.Arguments(s.OwnInput())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := diagnose(site, append(args, "--records")); got.exitCode != 3 || !shows(got.text, "may be past target-only records") {
+		t.Errorf("want exit code 3:\n%s", got.text)
+	}
+}
+
 // knownFalseExit0 has the seeds from 100001 to 101000 that have had a false exit code 0, and whether they still do.
 var knownFalseExit0 = map[uint64]bool{
 	100529: false, // records did not arrive, beside a warning of duplicates

@@ -75,13 +75,15 @@ func DescribeObstacle(row flow.GroupPartition, o *Obstacle) string {
 }
 
 // targetOnlyObstacle returns the Obstacle for resuming at offset when comparing records has found records
-// that exist only on the target.
-func targetOnlyObstacle(c *snapshot.RecordComparison, offset int64) *Obstacle {
+// that exist only on the target. Those of an earlier source topic are no proof of harm, since the group may have consumed them.
+func targetOnlyObstacle(row flow.GroupPartition, c *snapshot.RecordComparison, offset int64) *Obstacle {
 	t, safe := c.TargetOnly, *c.TargetOffset
 	skipped := finding.CountBetween(0, min(offset-safe, t.MaxSkipped+max(0, offset-t.Beyond)))
-	if offset >= t.Beyond {
+	switch {
+	case row.HasRecordsOfOldSource():
+	case offset >= t.Beyond:
 		skipped.Min = t.MinSkipped
-	} else if offset > t.Highest {
+	case offset > t.Highest:
 		skipped.Min = min(1, t.MinSkipped)
 	}
 	return &Obstacle{Kind: TargetOnlyRecords, Offset: offset, Safe: safe, Skipped: skipped}

@@ -80,7 +80,7 @@ func assessByLogs(row flow.GroupPartition, b *Bounds, offset int64) OffsetAssess
 			out.Grade = gradeOfComparison(c)
 			return out
 		case c.TargetOnly != nil:
-			out.Safe, out.Grade, out.Obstacle = *c.TargetOffset, gradeOfComparison(c), targetOnlyObstacle(c, offset)
+			out.Safe, out.Grade, out.Obstacle = *c.TargetOffset, gradeOfComparison(c), targetOnlyObstacle(row, c, offset)
 			return out
 		}
 	}
