@@ -80,6 +80,8 @@ func (d Decision) decideWithSafeOffset() Decision {
 	row, prediction := d.row, Predict(d.row)
 	isOverFixedLimit := ExceedsDuplicatesLimit(row) && !IsJudgedByDesign(row)
 	switch {
+	case d.Assessment.Link.IsDelayed && row.Checkpoint().Absent(): // its duplicates would only be a warning
+		return d.awaitingOffset()
 	case ExcessOf(row) != NoExcess:
 		return d.withTooManyDuplicates(prediction.ResumePoint)
 	case d.Assessment.Link.IsOverdue() && !IsReplicationStalled(row) && !isOverFixedLimit:

@@ -199,11 +199,11 @@ var knownFalseExit0WithPast = map[uint64]bool{
 	500079: false, // the checkpoints topic was deleted just after a restart
 	600304: false, // errors.tolerance=all has dropped records, which a coarse checkpoint hides
 	600375: false, // with two addresses, the checkpoint connector has just lost its policy
+	600957: false, // the checkpoints topic is gone, beside a warning of duplicates
 	600109: true,  // dropped records that a coarse checkpoint hides, and that may not be read
 	600200: true,  // the same
 	600381: true,  // the same, and nothing shows two addresses that the connector tolerates errors
 	600204: true,  // another producer's records lie below the first offset sync of a new offset-syncs topic, and no offset shows them
-	600957: true,  // with --group, a warning of duplicates hides that the checkpoints topic is gone
 }
 
 func TestKnownFalseExitCodes0WithPast(t *testing.T) {
