@@ -84,7 +84,11 @@ func listKinds(kinds [][]failure) string {
 	fmt.Fprintln(&text, "estates  failure (first seeds)")
 	for _, kind := range kinds {
 		var seeds []uint64
-		for _, f := range kind[:min(3, len(kind))] {
+		shown := kind[:min(3, len(kind))]
+		if strings.HasPrefix(kind[0].kind, fmt.Sprint(falseExit0)) { // each of these needs a look
+			shown = kind
+		}
+		for _, f := range shown {
 			seeds = append(seeds, f.scenario.Seed)
 		}
 		fmt.Fprintf(&text, "%7d  %s %v\n", len(kind), kind[0].kind, seeds)
