@@ -91,14 +91,11 @@ func (row GroupPartition) findIfOlderOnTarget(records []snapshot.FirstRecordTime
 	return first
 }
 
-// SharedFirstRecordTime returns the timestamp of the record at offset 0, if that is the same in both logs, and otherwise 0. It is
-// also 0 for a topic that keeps its name, whose first records may have been replicated in the opposite direction.
-func (row GroupPartition) SharedFirstRecordTime() int64 {
+// SharesFirstRecord reports whether the record at offset 0 has the same timestamp in both logs. It is false for a topic that keeps
+// its name, whose first records may have been replicated in the opposite direction.
+func (row GroupPartition) SharesFirstRecord() bool {
 	first := row.findIn(row.Flow.RecordsAtZero)
-	if first == nil || first.OnSource != first.OnTarget || row.TargetTopicName == row.Topic {
-		return 0
-	}
-	return first.OnSource
+	return first != nil && first.OnSource > 0 && first.OnSource == first.OnTarget && row.TargetTopicName != row.Topic
 }
 
 // CountOlderOnTarget returns how many of the target's first records are older than the source's record at offset 0, if the offsets

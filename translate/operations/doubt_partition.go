@@ -47,7 +47,7 @@ func lowestOffsetOfInterest(row flow.GroupPartition) int64 {
 	switch {
 	case row.Flow.SelectedByFlag.Groups:
 		lowest = flow.UnboundedOffset
-	case row.SharedFirstRecordTime() > 0:
+	case row.SharesFirstRecord():
 		lowest = 0
 	}
 	for _, group := range row.Flow.GroupsOnPartition(row.Topic, row.Part) {

@@ -76,7 +76,7 @@ func evidenceOfHoles(row flow.GroupPartition) (_ loss.Evidence, isKnown bool) {
 	counted := countedHolesCache.PerFlow(row.Flow, countedHoles)[tp]
 	e := loss.Evidence{Source: source, Target: target, Counted: counted, Excuse: row.HoleExcuse()}
 	e.LeftBehind = row.Flow.Moves.NeverReplicated(row.Flow.Source, tp)
-	e.ToleratesErrors, e.FirstRecordTime = row.SourceConnector().ToleratesErrors(), row.SharedFirstRecordTime()
+	e.ToleratesErrors, e.SharesFirstRecord = row.SourceConnector().ToleratesErrors(), row.SharesFirstRecord()
 	e.OlderRecords = row.CountOlderOnTarget()
 	if summary := row.SyncSummary().OrZero(); summary != nil {
 		e.Syncs, e.Tracked = syncsAroundHoles(row, *summary, ranges.LogEnds{Source: source.End, Target: target.End}), summary.Holes

@@ -25,9 +25,9 @@ type Evidence struct {
 	Excuse     Excuse
 	// ToleratesErrors is set for errors.tolerance=all. A hole of any size may then be a rejected record.
 	ToleratesErrors bool
-	// FirstRecordTime is set if both logs begin at offset 0 with the same record, and is its timestamp (Unix ms). Replication
-	// began there, also if compaction has removed the offset sync that said so.
-	FirstRecordTime int64
+	// SharesFirstRecord is set if both logs begin at offset 0 with the same record. Replication began there, also if compaction
+	// has removed the offset sync that said so.
+	SharesFirstRecord bool
 	// OlderRecords is how many records at offset 0 of the target are older than the source's record at offset 0. They are no replicas.
 	OlderRecords int64
 }
@@ -146,7 +146,7 @@ func (e Evidence) syncPairs() []proof.OffsetPair {
 	// Replication began in the middle of the log, as it does after the target topic was recreated. If the first offset
 	// syncs are gone, that still shows: the target has too few offsets below the oldest one.
 	head := Between(proof.OffsetPair{Source: e.Source.Start, Target: min(e.OlderRecords, first.Target)}, first)
-	isBounded := e.FirstRecordTime > 0 || e.OlderRecords > 0
+	isBounded := e.SharesFirstRecord || e.OlderRecords > 0
 	isTelling := first.Target == 0 || isBounded || !e.IsSourceLost && (e.Excuse == NoExcuse || head.ExceedsMarkers())
 	if head.Size() > 0 && isTelling {
 		pairs = append(pairs, head.start())

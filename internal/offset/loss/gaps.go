@@ -36,7 +36,7 @@ func FindGaps(e Evidence) (gaps Gaps) {
 		return gaps
 	}
 	oldest, synced, logStart := e.Syncs[0], e.Syncs, e.Source.Start
-	if e.FirstRecordTime > 0 {
+	if e.SharesFirstRecord {
 		oldest = syncstore.Sync{}
 	}
 	if oldest.Downstream >= e.Target.Start {

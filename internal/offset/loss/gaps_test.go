@@ -76,7 +76,7 @@ func TestGapIsNotDatedByAnEarlierOffsetSync(t *testing.T) {
 // Compaction joins all earlier gaps into one. With the date of the first, accepting that would also accept the later ones.
 func TestGapBelowTheOldestSyncHasTheDateOfThatSync(t *testing.T) {
 	e := evidenceOf(NoExcuse, 0, 0, 2000, 1300)
-	e.Syncs, e.FirstRecordTime = []syncstore.Sync{{Upstream: 1900, Downstream: 1200, Time: 9000}}, 1000
+	e.Syncs, e.SharesFirstRecord = []syncstore.Sync{{Upstream: 1900, Downstream: 1200, Time: 9000}}, true
 	if got := FindGaps(e).Lost; len(got) != 1 || got[0].Time != 9000 || got[0].Missing.Min != 700 {
 		t.Errorf("got %+v", got)
 	}
