@@ -52,8 +52,7 @@ func CheckpointAssumesRepeats(row flow.GroupPartition) bool {
 	if commit < 0 || !row.Checkpoint().Known() {
 		return false
 	}
-	due := row.PendingCommit(commit)
-	return PassedRepeats(row, due) > 0 || assessOffset(row, Of(row, commit), due).Grade.Assumptions&proof.AssumeSurplusIsRepeat != 0
+	return PassedRepeats(row, row.PendingCommit(commit)) > 0 || assessCheckpoint(row).Grade.Assumptions&proof.AssumeSurplusIsRepeat != 0
 }
 
 // MayBeSettled reports whether more reading could settle a doubt about the row: its records were not compared, and nothing has

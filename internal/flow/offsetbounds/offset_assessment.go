@@ -128,12 +128,17 @@ func gradeOfComparison(c *snapshot.RecordComparison) proof.Grade {
 // CheckpointSkipsRecords reports whether unconsumed records are known to lie below the offset that group offset sync
 // would commit next. It does not matter whether group offset sync is enabled.
 func CheckpointSkipsRecords(row flow.GroupPartition) bool {
-	sourceOffset := row.SourceOffset().ValueOr(-1)
-	if sourceOffset < 0 || row.Part < 0 {
+	if row.SourceOffset().ValueOr(-1) < 0 || row.Part < 0 {
 		return false
 	}
-	o := assessOffset(row, Of(row, sourceOffset), row.PendingCommit(sourceOffset)).Obstacle
+	o := assessCheckpoint(row).Obstacle
 	return o != nil && o.Skipped.Min > 0
+}
+
+// assessCheckpoint assesses the offset that group offset sync would commit for a group with a commit on the source.
+func assessCheckpoint(row flow.GroupPartition) OffsetAssessment {
+	commit := row.SourceOffset().OrZero()
+	return assessOffset(row, Of(row, commit), row.PendingCommit(commit))
 }
 
 var storedProofsCache flow.Cache[map[rowID][]snapshot.StoredProof]
