@@ -63,9 +63,11 @@ func FindingCodes() []string {
 	return codes
 }
 
+// read returns a page as its readers see it, without the symptoms for the search.
 func read(path string) (string, bool) {
-	b, err := docs.Pages.ReadFile(path)
-	return string(b), err == nil
+	file, err := docs.Pages.ReadFile(path)
+	page, _, _ := strings.Cut(string(file), symptomsStart)
+	return page, err == nil
 }
 
 // FindingPagesText returns the pages of all codes as one text.

@@ -14,7 +14,7 @@ import (
 // The parts of a page that the search index weights separately.
 const (
 	titleField    = iota // the slug, the title and the first paragraph
-	symptomsField        // the lines of symptoms.txt, and "What you see"
+	symptomsField        // the symptoms in users' words, and "What you see"
 	textField            // the whole page
 	fieldCount
 )
@@ -50,14 +50,14 @@ type indexedPage struct {
 // NewIndex reads and indexes all pages. titles has the title that reports show for each code, such as "MM2D-302".
 func NewIndex(titles map[string]string) *Index {
 	x := &Index{analyzer: newAnalyzer(), pagesWithTerm: map[string]float64{}}
-	symptoms := symptomsByPage()
 	for _, code := range FindingCodes() {
 		page, _ := FindingPage(code)
 		x.add(code, 1, [fieldCount][]string{
 			titleField:    {strings.TrimPrefix(Heading(page), code), titles[code], FirstParagraph(page)},
-			symptomsField: slices.Concat(symptoms[code], strings.Split(MarkdownSection(page, "What you see"), "\n- ")),
+			symptomsField: slices.Concat(symptomsOfCode(code), strings.Split(MarkdownSection(page, "What you see"), "\n- ")),
 			textField:     {page}})
 	}
+	symptoms := symptomsByGuide()
 	for _, name := range guideNames() {
 		page, _ := Guide(name)
 		x.add(name, guideWeight, [fieldCount][]string{titleField: {Heading(page)}, symptomsField: symptoms[name], textField: {page}})

@@ -1,7 +1,6 @@
 package manual_test
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -80,16 +79,7 @@ func TestLostSourceLeadsToTheFailoverGuide(t *testing.T) {
 	}
 }
 
-func TestEveryCodeHasSymptomsAndIsFoundByItsTitle(t *testing.T) {
-	symptoms, err := os.ReadFile("symptoms.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range finding.Codes {
-		if strings.Count(string(symptoms), "\n["+e.Code.String()+"]\n") != 1 {
-			t.Errorf("%s needs one section in symptoms.txt", e.Code)
-		}
-	}
+func TestEveryCodeIsFoundByItsTitle(t *testing.T) {
 	for _, e := range pace.Sample(finding.Codes, 5) {
 		if got := index().Search(e.Title); len(got) == 0 || got[0] != e.Code.String() {
 			t.Errorf("the title of %s finds %v", e.Code, got[:min(3, len(got))])

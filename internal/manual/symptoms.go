@@ -3,14 +3,29 @@ package manual
 import (
 	_ "embed"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/docs"
 )
 
 //go:embed symptoms.txt
 var symptomsFile string
 
-// symptomsByPage returns the ways in which users describe the subject of a page, by code or guide name.
-func symptomsByPage() map[string][]string {
+// symptomsByGuide returns the ways in which users describe the subject of each guide.
+func symptomsByGuide() map[string][]string {
 	return linesBySection(symptomsFile)
+}
+
+// The file of a code's page ends with a comment that has the ways in which users describe the problem. Only the search reads it.
+const (
+	symptomsStart = "\n<!-- symptoms for explain to search, one on each line\n"
+	symptomsEnd   = "-->\n"
+)
+
+// symptomsOfCode takes a code such as "MM2D-302".
+func symptomsOfCode(code string) []string {
+	file, _ := docs.Pages.ReadFile(dir + code + ".md") // a code without a page has no symptoms
+	_, comment, _ := strings.Cut(string(file), symptomsStart)
+	return dataLines(strings.TrimSuffix(comment, symptomsEnd))
 }
 
 // linesBySection returns the lines of a data file under each heading in square brackets.
