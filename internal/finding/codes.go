@@ -1,20 +1,41 @@
 package finding
 
-import "slices"
+import (
+	"slices"
 
-// CodeInfo describes one finding code. Severity is a default that individual findings may override.
-type CodeInfo struct {
-	Code     Code
-	Slug     Slug   // readable name of the code, such as "cluster-unreachable"
-	Slugs    []Slug // names of more specific rules that share this code; each belongs to exactly one code
-	Severity Severity
-	Stage    Stage
-	Title    string // about 60 characters at most, so that a headline fits on one line
-}
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+)
 
-// Codes lists all finding codes in order. Each needs a page docs/codes/MM2D-nnn.md, a test fixture that triggers it, a similar fixture that
-// does not, and an expected report.
-var Codes = slices.Concat(replicationCodes, offsetCodes, configCodes, runtimeCodes, translateCodes)
+// These types describe both a code and its findings. The packages codes and slugs explain them.
+type (
+	Code     = codes.Code
+	Slug     = slugs.Slug
+	CodeInfo = codes.Declaration
+	Severity = codes.Severity
+	Stage    = codes.Stage
+)
+
+const (
+	Info    = codes.Info
+	Warning = codes.Warning
+	Error   = codes.Error
+)
+
+const (
+	StageReplication = codes.StageReplication
+	StageOffsetSyncs = codes.StageOffsetSyncs
+	StageCheckpoints = codes.StageCheckpoints
+	StageCommit      = codes.StageCommit
+	StageAccuracy    = codes.StageAccuracy
+	StageNone        = codes.StageNone
+)
+
+// SeverityNamed is the reverse of Severity.String. It returns 0 for an unknown name.
+func SeverityNamed(name string) Severity { return codes.SeverityNamed(name) }
+
+// Codes lists all finding codes in the order of their numbers.
+var Codes = codes.All()
 
 func LookupCode(c Code) *CodeInfo {
 	for i := range Codes {

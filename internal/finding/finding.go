@@ -1,71 +1,7 @@
-// Package finding defines finding codes, findings and reports. The checks and lint rules that produce them live in other packages.
+// Package finding defines findings and reports. The checks and lint rules that produce them live in other packages.
 package finding
 
-import (
-	"fmt"
-
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/internal/lists"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-)
-
-// Code and Slug name a kind of finding. Their values are the constants of the packages codes and slugs.
-type (
-	Code = codes.Code
-	Slug = slugs.Slug
-)
-
-// Severity ranks findings. Only errors and warnings affect the verdict.
-type Severity int
-
-const (
-	Info Severity = iota + 1
-	Warning
-	Error
-)
-
-func (s Severity) String() string {
-	switch s {
-	case Info:
-		return "info"
-	case Warning:
-		return "warning"
-	case Error:
-		return "error"
-	}
-	return "none"
-}
-
-func (s Severity) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
-
-func (s *Severity) UnmarshalText(b []byte) error {
-	named := SeverityNamed(string(b))
-	if named.String() != string(b) {
-		return fmt.Errorf("%q is not a severity", b)
-	}
-	*s = named
-	return nil
-}
-
-// SeverityNamed is the reverse of Severity.String. It returns 0 for an unknown name.
-func SeverityNamed(name string) Severity {
-	return lists.FindOrZero([]Severity{Info, Warning, Error}, func(s Severity) bool { return s.String() == name })
-}
-
-// Stage is one of the five things that must work for a group to fail over: replication, offset syncs, checkpoints, the commit on the
-// target, and the accuracy of the committed offset.
-type Stage int
-
-// The stages, in the order in which data flows through them.
-const (
-	StageReplication Stage = 0  // records are replicated from the source topic to the target topic
-	StageOffsetSyncs Stage = 1  // MirrorSourceConnector writes to the offset-syncs topic
-	StageCheckpoints Stage = 2  // MirrorCheckpointConnector translates committed offsets and writes checkpoints
-	StageCommit      Stage = 3  // checkpoint offsets are committed for the group on the target
-	StageAccuracy    Stage = 4  // the offset committed on the target points at the correct record
-	StageNone        Stage = -1 // findings about a configuration or mm2doctor's own connection
-)
+import "github.com/mm2doctor/mm2doctor/internal/snapshot"
 
 // Subject identifies what a finding is about. Topic is always the source topic name. Partition is nil unless exactly one is affected.
 type Subject struct {

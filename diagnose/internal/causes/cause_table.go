@@ -1,6 +1,8 @@
 package causes
 
 import (
+	"maps"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -16,16 +18,25 @@ type possibleCause struct {
 
 // causesOf maps a finding code to the findings that can cause it, beyond those that follow from the order of the links. The first
 // that was found, and whose condition holds, is taken as the cause. An entry for an earlier link narrows what that link explains.
-var causesOf = map[finding.Code][]possibleCause{
+var causesOf = func() map[finding.Code][]possibleCause {
+	causes := maps.Clone(qualifiedCauses)
+	for _, declared := range finding.Codes {
+		for _, effect := range declared.Explains {
+			causes[effect] = append(causes[effect], possibleCause{code: declared.Code})
+		}
+	}
+	return causes
+}()
+
+// qualifiedCauses has, for an effect, the causes that need a condition or must be tried before another. Any other cause names the
+// effect in its own declaration, and is tried after these.
+var qualifiedCauses = map[finding.Code][]possibleCause{
 	codes.FlowNotFound: {
 		{codes.PodNotRunning, isCauseAnError},
 	},
 	codes.OffsetSyncsMissing: {
 		{codes.ConfigNotInForce, topicNamingDiffers},
 		{codes.ACLMissing, isInternalTopicACL},
-	},
-	codes.LocationMismatch: {
-		{codes.OffsetSyncsWrongAlias, nil},
 	},
 	codes.NoSyncForPartition: {
 		{codes.RecordsRejected, mayGetSyncOnceReplicating},
@@ -39,15 +50,11 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.ACLMissing, isInternalTopicACL},
 		{codes.InternalTopicFragile, isSyncsTopicBelowMinISR},
 	},
-	codes.OffsetSyncsNotCompacted: {
-		{codes.LocationMismatch, nil},
-	},
 	codes.OffsetSyncRewound: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
 	},
 	codes.OffsetSyncsTwice: {
 		{codes.OffsetSyncsWrongAlias, nil},
-		{codes.LocationMismatch, nil},
 	},
 	codes.TopicNotReplicated: {
 		{codes.CheckpointTopicUnknown, nil},
@@ -62,19 +69,14 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.PodNotRunning, nil},
 		{codes.ACLMissing, failedOnDenial},
 	},
-	codes.OffsetSyncsWrongAlias: {
-		{codes.FlowNotFound, nil},
-	},
 	codes.TargetLacksRecords: {
 		{codes.OffsetSyncRewound, whenPartition(syncs.IsSplitByPolicy)},
-		{codes.CheckpointsOnWrongCluster, nil},
 	},
 	codes.RecordsDropped: {
 		{codes.RecordsRejected, isNoPastGap},
 		{codes.ACLMissing, func(cause, effect *candidate) bool { return isNoPastGap(cause, effect) && isNotGroupACL(cause, effect) }},
 		{codes.OffsetSyncsShared, nil},
 		{codes.OffsetFromEarlierTopic, nil},
-		{codes.CheckpointsOnWrongCluster, nil},
 	},
 	codes.AbortedRecordsReplicated: {
 		{codes.ConfigNotInForce, isolationDiffers},
@@ -99,10 +101,6 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.ConfigNotInForce, topicNamingDiffers},
 		{codes.OffsetBeforeOldestSync, nil},
 		{codes.KnownBug, bugExplains},
-		{codes.ACLMissing, nil},
-	},
-	codes.GroupFilteredOut: {
-		{codes.FlowNotFound, nil},
 	},
 	codes.GroupTopicFilteredOut: {
 		{codes.TopicExcludedByDefault, nil},
@@ -115,7 +113,6 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.CheckpointConnectorNotWorking, nil},
 		{codes.CheckpointsMissing, nil},
 		{codes.ACLMissing, isGroupACL},
-		{codes.GroupCoordinatorUnavailable, nil},
 	},
 	codes.OffsetBeforeOldestSync: {
 		{codes.TargetAheadOfCheckpoint, whenPartition(lacksCheckpoint)}, // its rewind sets the offset that is not translated
@@ -134,10 +131,6 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.OffsetFromEarlierTopic, nil},
 		{codes.ACLMissing, isInternalTopicACL},
 	},
-	codes.CheckpointBehind: {
-		{codes.OffsetSyncsUnreadable, nil},
-		{codes.CheckpointTaskStorm, nil},
-	},
 	codes.CheckpointConnectorNotWorking: {
 		{codes.PodNotRunning, nil},
 		{codes.FlowNotFound, nil},
@@ -147,17 +140,10 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.ConfigNotInForce, isDisabledByRunningConfig},
 		{codes.ACLMissing, isInternalTopicACL},
 	},
-	codes.CheckpointOrphaned: {
-		{codes.GroupNotOnSource, nil},
-	},
 	codes.GroupWithoutCheckpoint: {
 		{codes.ConfigNotInForce, topicNamingDiffers},
 		{codes.OffsetBeforeOldestSync, nil},
 		{codes.KnownBug, bugExplains},
-		{codes.ACLMissing, nil},
-	},
-	codes.GroupNeverCommitted: {
-		{codes.FlowNotFound, nil},
 	},
 	codes.CheckpointForDeletedTopic: {
 		{codes.TopicNotReplicated, concernsOnlyCauseTopic},
@@ -169,9 +155,6 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.DrillUnderWay, isGroupInDrill},
 		{codes.MoveDisputed, isMoveOfGroupDisputed},
 		{codes.GroupOffsetSyncDisabled, isEffectOnlyInfo},
-		{codes.GroupTypeConflict, nil},
-		{codes.GroupActiveOnBoth, nil},
-		{codes.ReadsAnotherTopic, nil},
 	},
 	codes.TargetAheadOfCheckpoint: {
 		{codes.DrillUnderWay, isGroupInDrill},
@@ -211,13 +194,9 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.GroupCoordinatorUnavailable, nil},
 		{codes.OffsetBeforeOldestSync, whenPartition(hasForgottenCheckpoint)},
 	},
-	codes.TargetOffsetsExpired: {
-		{codes.OffsetBeforeOldestSync, nil},
-	},
 	codes.GroupActiveOnBoth: {
 		{codes.DrillUnderWay, isGroupInDrill},
 		{codes.MoveDisputed, isMoveOfGroupDisputed},
-		{codes.ReadsAnotherTopic, nil},
 	},
 	codes.TargetOffsetOutOfRange: {
 		{codes.TargetRetentionShorter, nil},
@@ -227,40 +206,20 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.GroupOffsetSyncDisabled, whenPartition(needsOnlyNewerOffset)},
 		{codes.TargetBehindCheckpoint, whenPartition(needsOnlyNewerOffset)},
 	},
-	codes.BothFlowsSyncGroup: {
-		{codes.GroupActiveOnBoth, nil},
-	},
-	codes.TargetLeaderEpochWrong: {
-		{codes.NegativeLag, nil},
-	},
-	codes.TargetOffsetNegative: {
-		{codes.GroupOffsetSyncDisabled, nil},
-	},
-	codes.TargetRewoundEveryPass: {
-		{codes.GroupTypeConflict, nil},
-	},
 	codes.NegativeLag: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
 		{codes.OffsetSyncRewound, whenPartition(refersToDeletedTargetTopic)},
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.OffsetCopiedUntranslated, nil},
 		{codes.SyncTooOldToExtrapolate, nil},
-		{codes.TargetAheadOfCheckpoint, nil},
-		{codes.OffsetFromEarlierTopic, nil},
 	},
 	codes.TooManyDuplicates: {
 		{codes.OffsetSyncStale, whenPartition(isPastNewestSync)},
 		{codes.OffsetFromEarlierTopic, nil},
-		{codes.OffsetBeforeOldestSync, nil},
-		{codes.GroupActiveOnTarget, nil},
-		{codes.GroupOffsetCommitDenied, nil},
-		{codes.LatencyBudget, nil},
 	},
 	codes.OffsetCopiedUntranslated: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
 		{codes.CheckpointsOnWrongCluster, nil},
-		{codes.NoSyncForPartition, nil},
-		{codes.OffsetFromEarlierTopic, nil},
 	},
 	codes.WouldSkipRecords: {
 		{codes.DrillUnderWay, isGroupInDrill},
@@ -268,15 +227,9 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
 		{codes.OffsetFromEarlierTopic, nil},
-		{codes.OffsetBeforeOldestSync, nil},
-		{codes.OffsetCopiedUntranslated, nil},
-		{codes.SyncTooOldToExtrapolate, nil},
 	},
 	codes.SyncTooOldToExtrapolate: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
-		{codes.CheckpointsOnWrongCluster, nil},
-		{codes.OffsetCopiedUntranslated, nil},
-		{codes.OffsetFromEarlierTopic, nil},
 	},
 	codes.OffsetFromEarlierTopic: {
 		{codes.CheckpointsOnWrongCluster, nil},
@@ -285,16 +238,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.ConfigNotInForce, topicNamingDiffers},
 		{codes.CheckpointTopicUnknown, onlyAppearsRecreated},
 	},
-	codes.PartitionCountDiffers: {
-		{codes.CheckpointTopicUnknown, nil},
-	},
-	codes.ACLMissing: {
-		{codes.SameCluster, nil},
-	},
 	codes.TargetKeepsLess: {
 		{codes.RecordsRejected, isAboutAcceptedRecords},
-	},
-	codes.TroubleInLog: {
-		{codes.PodNotRunning, nil},
 	},
 }

@@ -18,39 +18,32 @@ type job struct {
 	switches  []string // the settings that turn it off
 }
 
-var (
-	findTopics = job{flow.SourceConnectorClass, []string{"replication-source-admin", "replication-target-admin"},
-		[]string{"refresh.topics.enabled", mm2.KeyRefreshTopics}}
-	replicate  = job{flow.SourceConnectorClass, []string{mm2.ReplicationConsumer, mm2.TaskProducer}, nil}
-	writeSyncs = job{flow.SourceConnectorClass, []string{"offset-syncs-source-producer", "offset-syncs-target-producer"}, nil}
-	findGroups = job{flow.CheckpointConnectorClass, []string{"checkpoint-source-admin"},
-		[]string{"refresh.groups.enabled", mm2.KeyRefreshGroups}}
-	writeCheckpoints = job{flow.CheckpointConnectorClass,
+var jobs = map[codes.Job]job{
+	codes.JobOfEitherConnector:     {},
+	codes.JobOfSourceConnector:     {connector: flow.SourceConnectorClass},
+	codes.JobOfCheckpointConnector: {connector: flow.CheckpointConnectorClass},
+	codes.JobFindTopics: {flow.SourceConnectorClass, []string{"replication-source-admin", "replication-target-admin"},
+		[]string{"refresh.topics.enabled", mm2.KeyRefreshTopics}},
+	codes.JobReplicate:  {flow.SourceConnectorClass, []string{mm2.ReplicationConsumer, mm2.TaskProducer}, nil},
+	codes.JobWriteSyncs: {flow.SourceConnectorClass, []string{"offset-syncs-source-producer", "offset-syncs-target-producer"}, nil},
+	codes.JobFindGroups: {flow.CheckpointConnectorClass, []string{"checkpoint-source-admin"},
+		[]string{"refresh.groups.enabled", mm2.KeyRefreshGroups}},
+	codes.JobWriteCheckpoints: {flow.CheckpointConnectorClass,
 		[]string{"checkpoint-source-admin", "offset-syncs-source-consumer", "offset-syncs-target-consumer", mm2.TaskProducer},
-		[]string{mm2.KeyEmitCheckpointsInterval}}
-	commitOffsets = job{flow.CheckpointConnectorClass, []string{"checkpoint-target-admin"}, []string{mm2.KeySyncGroupOffsetsInterval}}
-)
+		[]string{mm2.KeyEmitCheckpointsInterval}},
+	codes.JobCommitOffsets: {flow.CheckpointConnectorClass, []string{"checkpoint-target-admin"}, []string{mm2.KeySyncGroupOffsetsInterval}},
+}
 
 // jobOfSymptom has the findings that say what has stopped, and often not why.
-var jobOfSymptom = map[finding.Code]job{
-	codes.FlowNotFound:                  {connector: flow.SourceConnectorClass},
-	codes.SourceConnectorNotWorking:     {connector: flow.SourceConnectorClass},
-	codes.TopicNotReplicated:            findTopics,
-	codes.PartitionCountDiffers:         findTopics,
-	codes.PartitionInNoTask:             findTopics,
-	codes.ReplicationStalled:            replicate,
-	codes.ReplicationLagging:            replicate,
-	codes.RecordsDropped:                replicate,
-	codes.NoSyncForPartition:            writeSyncs,
-	codes.OffsetSyncStale:               writeSyncs,
-	codes.CheckpointConnectorNotWorking: {connector: flow.CheckpointConnectorClass},
-	codes.GroupNotYetDiscovered:         findGroups,
-	codes.GroupWithoutCheckpoint:        writeCheckpoints,
-	codes.CheckpointBehind:              writeCheckpoints,
-	codes.TargetBehindCheckpoint:        commitOffsets,
-	codes.TooManyDuplicates:             {},
-	codes.NoKnownCause:                  {},
-}
+var jobOfSymptom = func() map[finding.Code]job {
+	byCode := map[finding.Code]job{}
+	for _, declared := range finding.Codes {
+		if declared.UndoneJob != 0 {
+			byCode[declared.Code] = jobs[declared.UndoneJob]
+		}
+	}
+	return byCode
+}()
 
 // symptomOfMessage has the log messages that say only which job fails, and the symptom that they lead to.
 var symptomOfMessage = map[string]finding.Code{
