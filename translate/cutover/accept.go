@@ -97,7 +97,7 @@ var opposites = map[string]string{
 }
 
 // isTakenBack reports whether this run's flags overrule what an earlier run of the move has accepted.
-func (q *Request) isTakenBack(o history.Obstacle) bool {
+func (r *route) isTakenBack(o history.Obstacle) bool {
 	opposite, hasOpposite := opposites[o.ID]
-	return hasOpposite && slices.Contains(q.Accept, opposite)
+	return hasOpposite && slices.Contains(r.Accept, opposite)
 }

@@ -11,32 +11,89 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/inventory"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// accessObstacles returns obstacles (reasons not to move the groups yet) for the ACLs that mm2doctor and the
-// applications being moved lack on the target. Anything that cannot be checked is added to ready.Notes.
-func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sourceView) (obstacles []Obstacle) {
-	if bug := r.explain(ctx, "the ACLs", func(ctx context.Context) { obstacles = r.checkAccess(ctx, ready, view) }); bug != nil {
-		ready.noteUncheckedACLs(": %s", bug.Why)
-	}
-	return obstacles
+// accessFacts is what the clusters show of the permissions that a move and its applications need.
+type accessFacts struct {
+	// source is nil if it is lost, and the state file lacks its ACLs.
+	source, target *flow.Cluster
+	// deniedGroups and deniedTopics are those on which mm2doctor lacks READ on the target, which a commit needs. ownAccessError is
+	// set if the target could not be asked.
+	deniedGroups, deniedTopics []string
+	ownAccessError             error
+	// tools are the principals of mm2doctor and MirrorMaker 2, with "" for an unknown one.
+	tools []string
+	// hasNoTransactions has the source topics in which the brokers know of no transactional producer.
+	hasNoTransactions map[string]bool
 }
 
-func (r *route) checkAccess(ctx context.Context, ready *Readiness, view *sourceView) []Obstacle {
+// checkAccess returns the obstacles for the ACLs that mm2doctor and the applications lack on the target. Anything that cannot
+// be checked becomes a note.
+func (r *route) checkAccess(ctx context.Context, found *checkResult, view *sourceView) []Obstacle {
+	var judged accessVerdict
+	bug := r.explain(ctx, "the ACLs", func(ctx context.Context) {
+		judged = r.judgeAccess(r.readAccess(ctx, found.Set, found.plan), found.Groups, found.plan, view)
+	})
+	if bug != nil {
+		judged.noteUnchecked(r.toInfo.Alias, ": %s", bug.Why)
+	}
+	found.MissingACLs, found.HasUncheckedACLs = judged.missing, judged.hasUnchecked
+	found.note(judged.notes...)
+	return judged.obstacles
+}
+
+// readAccess returns nil if the target has no authorizer.
+func (r *route) readAccess(ctx context.Context, moving history.Set, p *plan.Plan) *accessFacts {
 	source, target := r.readACLs(ctx)
 	// Skip the checks only if the brokers answered SECURITY_DISABLED. A missing authorizer.class.name is not enough,
 	// because a broker that is not Apache Kafka may enforce ACLs without that setting.
 	if target.Acls.Absent() {
 		return nil
 	}
-
-	obstacles := r.checkOwnAccess(ctx, ready, target)
+	facts := &accessFacts{source: source, target: target}
+	r.addOwnAccess(ctx, facts, moving.Groups, p)
 	if source == nil {
-		ready.noteUncheckedACLs(": no state file has the ACLs of %q", r.fromInfo.Alias)
-		return obstacles
+		return facts
 	}
-	apps := r.applications(ctx, ready, view, source)
-	return append(obstacles, ready.compareACLs(apps, source, target)...)
+
+	facts.tools = []string{source.Principal}
+	for _, f := range r.Session.AllFlows() {
+		facts.tools = append(facts.tools, f.Principal.Source, f.Principal.Target)
+	}
+	if !r.isSourceLost() {
+		facts.hasNoTransactions = inventory.NewReader(r.from.client).TopicsWithoutTransactions(ctx, r.movingTopics(moving.Topics))
+	}
+	return facts
+}
+
+// accessVerdict is what follows from the ACLs of both clusters.
+type accessVerdict struct {
+	obstacles    []Obstacle
+	notes        []string
+	missing      access.Gaps // all that the applications have on the source and lack on the target, needed or not
+	hasUnchecked bool        // a note says which
+}
+
+// judgeAccess says whether mm2doctor may commit the groups' offsets, and whether their applications could run on the target.
+// facts is nil if the target has no authorizer.
+func (r *route) judgeAccess(facts *accessFacts, groups []string, p *plan.Plan, view *sourceView) (v accessVerdict) {
+	if facts == nil {
+		return v
+	}
+	if err := facts.ownAccessError; err != nil {
+		v.notes = append(v.notes, fmt.Sprintf("mm2doctor could not check whether it is allowed to commit offsets on %q: %v",
+			facts.target.Alias, err))
+	}
+	v.obstacles = commitDeniedObstacle(facts.target, facts.deniedGroups, facts.deniedTopics, r.Planning.Reverse)
+	if facts.source == nil {
+		v.noteUnchecked(r.toInfo.Alias, ": no state file has the ACLs of %q", r.fromInfo.Alias)
+		return v
+	}
+	v.compareACLs(r.applications(facts, groups, p, view), facts.source, facts.target)
+	return v
 }
 
 // readACLs returns both clusters with their ACLs. If the source is lost, its ACLs come from the state file; source is
@@ -54,20 +111,18 @@ func (r *route) readACLs(ctx context.Context) (source, target *flow.Cluster) {
 	return clusters[r.fromInfo.Alias], clusters[r.toInfo.Alias]
 }
 
-// checkOwnAccess asks the target whether mm2doctor has READ on the groups and their topics, which a commit needs.
-func (r *route) checkOwnAccess(ctx context.Context, ready *Readiness, target *flow.Cluster) []Obstacle {
+// addOwnAccess asks the target whether mm2doctor has READ on the groups and their topics, which a commit needs.
+func (r *route) addOwnAccess(ctx context.Context, facts *accessFacts, groups []string, p *plan.Plan) {
 	var consumed []string
-	for _, row := range ready.plan.Rows() {
+	for _, row := range p.Rows() {
 		consumed = append(consumed, row.TargetTopic)
 	}
 	consumed = filter(sorted.Set(consumed), func(name string) bool { return name != "" })
 
-	deniedGroups, groupErr := r.to.client.GroupsWithoutRead(ctx, ready.Groups)
-	deniedTopics, topicErr := r.to.client.TopicsWithoutRead(ctx, consumed)
-	if err := cmp.Or(groupErr, topicErr); err != nil {
-		ready.notef("mm2doctor could not check whether it is allowed to commit offsets on %q: %v", target.Alias, err)
-	}
-	return commitDeniedObstacle(target, deniedGroups, deniedTopics, r.Planning.Reverse)
+	var groupErr, topicErr error
+	facts.deniedGroups, groupErr = r.to.client.GroupsWithoutRead(ctx, groups)
+	facts.deniedTopics, topicErr = r.to.client.TopicsWithoutRead(ctx, consumed)
+	facts.ownAccessError = cmp.Or(groupErr, topicErr)
 }
 
 // aclLookup finds the ACLs of one resource.

@@ -40,9 +40,9 @@ func withSetting(c snapshot.Cluster, e snapshot.ConfigEntry) snapshot.Cluster {
 
 func checkACLs(apps access.Applications, source, target snapshot.Cluster) *Readiness {
 	model := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{source, target}})
-	ready := &Readiness{}
-	ready.Obstacles = ready.compareACLs(apps, model.Clusters["a"], model.Clusters["b"])
-	return ready
+	var v accessVerdict
+	v.compareACLs(apps, model.Clusters["a"], model.Clusters["b"])
+	return &Readiness{Obstacles: v.obstacles, Notes: v.notes, MissingACLs: v.missing, HasUncheckedACLs: v.hasUnchecked}
 }
 
 // billingWave has the group billing, which consumes the first topic.

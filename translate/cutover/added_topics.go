@@ -16,7 +16,7 @@ import (
 //
 // A failback replicates only the topics whose producers are recorded to have moved, so records in any other topic would
 // stay behind.
-func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *sourceView) error {
+func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *sourceView, save saveWave) error {
 	if r.previous == nil || r.isSourceLost() || len(ready.Groups) == 0 {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *so
 	ready.note(r.addTopicsTo(first, lacking))
 	r.history = history.New(r.Store, r.waves, r.history.Home)
 	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, ready.Set)
-	return r.saveCorrected(first.Wave)
+	return save(first.Wave)
 }
 
 // addTopicsTo adds topics to a recorded move, with the target's log end offsets if a failover has saved them. It
@@ -77,10 +77,9 @@ func (r *route) addTopicsTo(e history.Entry, topics []string) string {
 }
 
 // saveCorrected saves the file of a wave (groups that move together) after topics were added to one of its moves. It
-// fails if another process has changed the file since it was read. A check or a dry run saves nothing.
+// fails if another process has changed the file since it was read. A dry run saves nothing.
 func (r *route) saveCorrected(w *history.Wave) error {
-	isCheck := r.wave.Name == ""
-	if isCheck || r.IsRehearsal {
+	if r.IsRehearsal {
 		return nil
 	}
 

@@ -1,7 +1,6 @@
 package cutover
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,36 +12,32 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
-	"github.com/mm2doctor/mm2doctor/translate/inventory"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // applications returns the input for the comparison of ACLs: the groups being moved, the topics that they use, and the
 // names of those topics on the target. It lists the principals of mm2doctor and MirrorMaker 2 as tools, so that they
 // are not taken for applications.
-func (r *route) applications(
-	ctx context.Context, ready *Readiness, view *sourceView, source *flow.Cluster,
-) access.Applications {
+func (r *route) applications(facts *accessFacts, groups []string, p *plan.Plan, view *sourceView) access.Applications {
 	apps := access.Applications{
-		Groups:                ready.Groups,
+		Groups:                groups,
 		TopicsOf:              map[string][]string{},
 		TargetNames:           map[string]string{},
-		Tools:                 []string{source.Principal},
+		Tools:                 facts.tools,
+		HasNoTransactions:     facts.hasNoTransactions,
 		AreMoving:             true,
 		CommitsInTransactions: map[string]bool{},
-		Rename:                r.nameOnTarget,
+		Rename:                func(topic string) string { return r.nameOnTarget(topic) },
 	}
 
-	for _, f := range r.Session.AllFlows() {
-		apps.Tools = append(apps.Tools, f.Principal.Source, f.Principal.Target)
-	}
-	for _, t := range topicMoves(ready.plan) {
+	for _, t := range topicMoves(p) {
 		apps.TargetNames[t.Topic] = t.TargetTopic
 		if r.roleOf(t.Topic) != history.ProducersMove {
 			apps.StayingTopics = append(apps.StayingTopics, t.Topic)
 		}
 	}
 
-	for _, id := range ready.Groups {
+	for _, id := range groups {
 		apps.TopicsOf[id] = view.topicsOf[id]
 		apps.CommitsInTransactions[id] = len(view.outputs[id]) > 0
 		for _, topic := range view.usedBy(id) {
@@ -52,10 +47,6 @@ func (r *route) applications(
 		}
 	}
 
-	if !r.isSourceLost() {
-		reader := inventory.NewReader(r.from.client)
-		apps.HasNoTransactions = reader.TopicsWithoutTransactions(ctx, r.movingTopics(ready.Topics))
-	}
 	return apps
 }
 
@@ -78,64 +69,62 @@ func (r *route) nameOnTarget(topic string) string {
 	return policy.TargetTopicName(r.fromInfo.Alias, topic)
 }
 
-// compareACLs returns an obstacle (a reason not to move yet) if the applications need a permission that they have on
-// the source and lack on the target. It stores all missing permissions, needed or not, in r.MissingACLs, and adds notes
-// on what could not be compared.
-func (r *Readiness) compareACLs(apps access.Applications, source, target *flow.Cluster) []Obstacle {
+// compareACLs adds an obstacle if the applications need a permission that they have on the source and lack on the target, and
+// notes on what could not be compared.
+func (v *accessVerdict) compareACLs(apps access.Applications, source, target *flow.Cluster) {
 	onSource, sourceReason := source.Authorizer()
 	onTarget, targetReason := target.Authorizer()
 	switch {
 	case targetReason != nil && targetReason.Code == snapshot.ReasonNoAuthorizer:
 		if len(source.Acls.ValueOr(nil))+len(target.Acls.ValueOr(nil)) > 0 {
-			r.noteUncheckedACLs(": its brokers do not name their authorizer")
+			v.noteUnchecked(target.Alias, ": its brokers do not name their authorizer")
 		}
 	case targetReason != nil:
-		r.noteUncheckedACLs(": %s", targetReason)
+		v.noteUnchecked(target.Alias, ": %s", targetReason)
 	case sourceReason != nil:
-		r.noteUncheckedACLs(", because %q does not show their principals: %s", source.Alias, sourceReason)
+		v.noteUnchecked(target.Alias, ", because %q does not show their principals: %s", source.Alias, sourceReason)
 	}
 	if sourceReason != nil || targetReason != nil {
-		return nil
+		return
 	}
 
 	compared := apps.Compare(onSource, onTarget)
-	r.MissingACLs = compared.Gaps
-	r.noteUncompared(compared, source.Alias)
-	if len(compared.Gaps.Needed()) > 0 {
+	v.missing = compared.Gaps
+	v.noteUncompared(compared, source.Alias, target.Alias)
+	switch {
+	case len(compared.Gaps.Needed()) > 0:
 		mayNameTool := slices.Contains(apps.Tools, "")
-		return []Obstacle{applicationACLsObstacle(compared.Gaps, source, target, mayNameTool)}
+		v.obstacles = append(v.obstacles, applicationACLsObstacle(compared.Gaps, source, target, mayNameTool))
+	case len(compared.Gaps) > 0:
+		v.notes = append(v.notes, fmt.Sprintf("The applications have permissions on %q that they lack on %q. mm2doctor cannot see "+
+			"whether they need these: %s.", source.Alias, target.Alias, repair.DescribeGaps(compared.Gaps)))
 	}
-	if len(compared.Gaps) > 0 {
-		r.notef("The applications have permissions on %q that they lack on %q. mm2doctor cannot see "+
-			"whether they need these: %s.", source.Alias, target.Alias, repair.DescribeGaps(compared.Gaps))
-	}
-	return nil
 }
 
-// noteUncheckedACLs sets r.HasUncheckedACLs and adds a note. format continues the note's sentence, and so must begin
-// with a space or a punctuation mark.
-func (r *Readiness) noteUncheckedACLs(format string, args ...any) {
-	r.HasUncheckedACLs = true
-	r.note(fmt.Sprintf("The applications' ACLs on %q were not checked", r.To.Alias) + fmt.Sprintf(format, args...))
+// noteUnchecked records that ACLs on the target were not checked. format continues the note's sentence, and so must begin with a
+// space or a punctuation mark.
+func (v *accessVerdict) noteUnchecked(target, format string, args ...any) {
+	v.hasUnchecked = true
+	v.notes = append(v.notes, fmt.Sprintf("The applications' ACLs on %q were not checked", target)+fmt.Sprintf(format, args...))
 }
 
 // noteUncompared adds notes on the clients that the comparison of ACLs could not cover: those that no ACL on the source
 // names, and those whose permissions depend on their host.
-func (r *Readiness) noteUncompared(c access.Comparison, source string) {
+func (v *accessVerdict) noteUncompared(c access.Comparison, source, target string) {
 	if groups := c.Unnamed.Consumers; len(groups) > 0 {
-		r.noteUncheckedACLs(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(groups, 5), source)
+		v.noteUnchecked(target, " for %s: no ACL on %q names a principal for them", flow.JoinTruncated(groups, 5), source)
 	}
 	if topics := c.Unnamed.Producers; len(topics) > 0 {
-		r.noteUncheckedACLs(" for the producers of %s: no ACL on %q names a principal for them",
+		v.noteUnchecked(target, " for the producers of %s: no ACL on %q names a principal for them",
 			flow.JoinTruncated(topics, 5), source)
 	}
 	if groups := c.Unnamed.TransactionalIDs; len(groups) > 0 {
-		r.noteUncheckedACLs(" for the transactions of %s: their principals have no ACL on %q that "+
+		v.noteUnchecked(target, " for the transactions of %s: their principals have no ACL on %q that "+
 			"names a transactional id",
 			flow.JoinTruncated(groups, 5), source)
 	}
 	if len(c.HostBound) > 0 {
-		r.noteUncheckedACLs(" in full. Make sure that the clients' addresses fit: %s", repair.DescribeGaps(c.HostBound))
+		v.noteUnchecked(target, " in full. Make sure that the clients' addresses fit: %s", repair.DescribeGaps(c.HostBound))
 	}
 }
 

@@ -12,33 +12,34 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// checkApplications checks how the move of a wave (groups that move together) affects applications. It appends
-// obstacles, or reasons not to move yet, for the topics and ACLs that the wave would lack on the target, and for other
-// groups that would stop getting records. It also adds notes and the Kafka Streams applications to ready.
-func (r *route) checkApplications(
-	ctx context.Context, ready *Readiness, view *sourceView, obstacles []Obstacle,
-) ([]Obstacle, error) {
-	outgoing := without(r.outgoingTopics(ready.Topics), unusedReplicas(r.previous, view))
-	unreplicated := unreplicatedTopicsObstacle(r.withoutIgnoredTopics(outgoing, ready.Groups), ready.plan, obstacles)
-	obstacles = slices.Concat(obstacles, unreplicated, r.accessObstacles(ctx, ready, view))
+// checkApplications returns the obstacles for the topics and ACLs that the wave would lack on the target, and for other groups
+// that would stop getting records. earlier are the obstacles so far, whose topics are not named again.
+func (r *route) checkApplications(ctx context.Context, found *checkResult, view *sourceView, earlier []Obstacle) ([]Obstacle, error) {
+	outgoing := without(r.outgoingTopics(found.Topics), unusedReplicas(r.previous, view))
+	unreplicated := unreplicatedTopicsObstacle(r.withoutIgnoredTopics(outgoing, found.Groups), found.plan, earlier)
+	ofAccess := r.checkAccess(ctx, found, view)
 
-	moving := history.Set{Groups: ready.Groups, Topics: r.movingTopics(ready.Topics)}
-	r.noteResidents(ready, view)
-	r.noteTestOutput(ctx, ready)
-	ready.Streams = streamsApplications(ready.plan, view, r.history.CameByFailover)
-	ready.note(externalOffsetsNotes(ready.Groups, view.inventory.Uncommitted)...)
-	ready.note(pipelineNotes(view.inventory, moving)...)
-	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
-	if r.isSourceLost() { // no producer can stay, and no group on the source is worse off for this move
-		return append(obstacles, unsubscribed...), err
-	}
+	moving := history.Set{Groups: found.Groups, Topics: r.movingTopics(found.Topics)}
+	found.Residents = r.unmovedResidents(view, found.Groups)
+	found.note(r.residentsNotes(found.Groups, found.Residents)...)
+	grown, err := r.readTestOutput(ctx, found.Groups)
+	found.note(r.testOutputNotes(grown, err)...)
+	found.Streams = streamsApplications(found.plan, view, r.history.CameByFailover)
+	found.note(externalOffsetsNotes(found.Groups, view.inventory.Uncommitted)...)
+	found.note(pipelineNotes(view.inventory, moving)...)
+	found.note(r.activeActiveNotes(found.Groups)...)
 
-	if r.isActiveActive() && !ready.IsConsumersOnly && len(ready.Groups) > 0 {
-		ready.note("Records are replicated in both directions, so the producers need not move. " +
-			"To leave them running, add --consumers-only.")
+	ahead, err := r.readTopicsOfGroupsAhead(ctx, moving.Topics)
+	return slices.Concat(unreplicated, ofAccess, r.sharedTopicsObstacle(moving, view), r.unsubscribedObstacle(moving.Topics, ahead)), err
+}
+
+// activeActiveNotes tell a planned move of groups that their producers could stay.
+func (r *route) activeActiveNotes(groups []string) []string {
+	if r.isSourceLost() || !r.isActiveActive() || r.wave.IsConsumersOnly || len(groups) == 0 {
+		return nil
 	}
-	shared := sharedTopicsObstacle(view.sharedWithOthers(moving, r.isUnaffected), ready, r.history.HasWritten(r.wave))
-	return slices.Concat(obstacles, shared, unsubscribed), err
+	return []string{"Records are replicated in both directions, so the producers need not move. " +
+		"To leave them running, add --consumers-only."}
 }
 
 // isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move to the target.
@@ -56,20 +57,23 @@ func (r *route) isUnaffected(group, topic string) bool {
 	return haveStayedOnTarget || r.isResident(group) || r.getsRecordsOfTarget(group, topic)
 }
 
-// sharedTopicsObstacle returns an obstacle if groups outside the wave consume its topics. shared lists those groups and
-// topics.
-func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) []Obstacle {
+// sharedTopicsObstacle returns an obstacle if groups outside the move consume the topics whose producers it moves.
+func (r *route) sharedTopicsObstacle(moving history.Set, view *sourceView) []Obstacle {
+	if r.isSourceLost() { // no producer can stay, and no group on the source is worse off for this move
+		return nil
+	}
+	shared := view.sharedWithOthers(moving, func(group, topic string) bool { return r.isUnaffected(group, topic) })
 	if len(shared.Groups) == 0 {
 		return nil
 	}
-	from := ready.From.Alias
-	to := ready.To.Alias
+
+	from, to := r.fromInfo.Alias, r.toInfo.Alias
 	remedy := "Add these groups to this move with --group."
-	if hasMoved { // groups cannot be added to a wave that has already moved
+	if r.history.HasWritten(r.wave) { // groups cannot be added to a wave that has already moved
 		remedy = "Move all groups together: run cutover with a new wave name and without --group."
 	}
 
-	if ready.IsConsumersOnly {
+	if r.wave.IsConsumersOnly {
 		return []Obstacle{{
 			ID:     SharedTopics,
 			Title:  "Groups outside this move consume its output",
@@ -97,25 +101,15 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 
 // unsubscribedObstacle returns an obstacle for the groups that moved to the target before their producers, and do not
 // consume the topics that those producers will write there. For example, a group that reads only "a.orders" on the
-// target would miss what is produced to "orders".
-func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
-	ahead := r.history.GroupsAheadOf(r.fromInfo.Alias, topics...)
-	if len(ahead) == 0 || r.Drill != NoDrill {
-		return nil, nil
+// target would miss what is produced to "orders". consumed has the topics of those groups there, and is nil if they do not matter.
+func (r *route) unsubscribedObstacle(topics []string, consumed map[string][]string) []Obstacle {
+	if consumed == nil {
+		return nil
 	}
-	live, err := r.to.groups(ctx, ahead)
-	if err != nil {
-		return nil, err
-	}
-
 	var unsubscribed history.Set
 	for _, topic := range topics {
 		for _, id := range r.history.GroupsAheadOf(r.fromInfo.Alias, topic) {
-			reads := live[id].SubscribedTopics
-			if len(reads) == 0 {
-				reads = live[id].CommittedTopics()
-			}
-			if !slices.Contains(reads, topic) {
+			if !slices.Contains(consumed[id], topic) {
 				unsubscribed.Groups = append(unsubscribed.Groups, id)
 				unsubscribed.Topics = append(unsubscribed.Topics, topic)
 			}
@@ -123,7 +117,7 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 	}
 
 	if len(unsubscribed.Groups) == 0 {
-		return nil, nil
+		return nil
 	}
 	return []Obstacle{{
 		ID:     SharedTopics,
@@ -136,7 +130,7 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 		Fix: textFix("Make sure that the topics exist on %q, "+
 			"and run the groups with these topics in their subscriptions.", r.toInfo.Alias),
 		IsAcceptable: true,
-	}}, nil
+	}}
 }
 
 // pipelineNotes returns notes on the groups that produce records in their transactions: one for each such group in the
@@ -183,4 +177,24 @@ func externalOffsetsNotes(groups, uncommitted []string) (notes []string) {
 			"auto.offset.reset decides where these groups start: "+flow.JoinTruncated(sorted.Set(uncommitted), 5))
 	}
 	return notes
+}
+
+// readTopicsOfGroupsAhead returns, by group, what those consume on the target that have moved there before the producers of the
+// topics. It returns nil if there are none, and in a drill, which moves no producers.
+func (r *route) readTopicsOfGroupsAhead(ctx context.Context, topics []string) (map[string][]string, error) {
+	ahead := r.history.GroupsAheadOf(r.fromInfo.Alias, topics...)
+	if len(ahead) == 0 || r.Drill != NoDrill {
+		return nil, nil
+	}
+	live, err := r.to.groups(ctx, ahead)
+	if err != nil {
+		return nil, err
+	}
+	consumed := map[string][]string{}
+	for _, id := range ahead {
+		if consumed[id] = live[id].SubscribedTopics; len(consumed[id]) == 0 {
+			consumed[id] = live[id].CommittedTopics()
+		}
+	}
+	return consumed, nil
 }

@@ -62,24 +62,24 @@ func (r *runner) needsCheck() bool {
 // the groups' current source offsets.
 func (r *runner) begin(ctx context.Context) error {
 	started := r.Now().UTC()
-	ready, err := r.check(ctx)
+	found, err := r.check(ctx, func(w *history.Wave) error { return r.saveCorrected(w) })
 	if err != nil {
 		return err
 	}
-	if err := r.stopUnlessReady(ready); err != nil {
+	if err := r.stopUnlessReady(found.Readiness); err != nil {
 		return err
 	}
 
 	if r.move != nil && !r.isSourceLost() && !r.move.IsFailover() {
 		// The saved offsets are about to be replaced, and may be the only copy.
-		lost, err := r.lostOffsets(ready.plan)
+		lost, err := r.lostOffsets(found.plan)
 		err = cmp.Or(err, r.stopOnObstacles(lost, nil))
 		if err != nil {
 			return err
 		}
 	}
 
-	m := r.newMove(ready, started)
+	m := r.newMove(found, started)
 	if old := r.move; old != nil {
 		m.KeepHistoryOf(old)
 		r.wave.Moves = r.wave.Moves[:len(r.wave.Moves)-1]
@@ -88,40 +88,40 @@ func (r *runner) begin(ctx context.Context) error {
 	r.wave.Moves = append(r.wave.Moves, m)
 
 	if !r.DryRun {
-		if err := r.storeNewMove(ctx, m, ready); err != nil {
+		if err := r.storeNewMove(ctx, m, found); err != nil {
 			return err
 		}
 	}
 	r.move, r.accepted = m, m.Accepted
-	r.report(Event{Kind: EventChecked, Readiness: ready})
+	r.report(Event{Kind: EventChecked, Readiness: found.Readiness})
 	return nil
 }
 
 // newMove returns the record of a move that has passed its readiness check.
-func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
+func (r *runner) newMove(found *checkResult, started time.Time) *history.Move {
 	m := &history.Move{
 		IsReverse:       r.Planning.Reverse,
 		From:            r.fromInfo,
 		To:              r.toInfo,
-		Topics:          r.withRoles(topicMoves(ready.plan)),
+		Topics:          r.withRoles(topicMoves(found.plan)),
 		Groups:          []history.GroupMove{},
-		IsConsumersOnly: ready.IsConsumersOnly,
+		IsConsumersOnly: found.IsConsumersOnly,
 		IsTwoWay:        r.pair.isTwoWay,
 		Drill:           r.newDrill(),
 		EarlierDrills:   r.assumedDrills,
-		TakesAll:        r.takesAll,
+		TakesAll:        found.takesAll,
 		StateFile:       r.StatePath,
-		Accepted:        recorded(ready.Accepted),
-		Unavoidable:     recorded(ready.Unavoidable),
-		Notes:           ready.NotesExcept(NoteResumingFlow),
-		Streams:         ready.Streams,
-		Shortfalls:      r.unsetGroups,
-		OtherFlows:      ready.otherFlows,
-		UsesReturnFlow:  ready.usesReturnFlow,
+		Accepted:        recorded(found.Accepted),
+		Unavoidable:     recorded(found.Unavoidable),
+		Notes:           found.NotesExcept(NoteResumingFlow),
+		Streams:         found.Streams,
+		Shortfalls:      found.unsetGroups,
+		OtherFlows:      found.otherFlows,
+		UsesReturnFlow:  found.usesReturnFlow,
 		Times:           history.Times{Started: started, Checked: r.history.NextTime(r.Now())},
 	}
 
-	for _, id := range ready.Groups {
+	for _, id := range found.Groups {
 		m.Groups = append(m.Groups, history.GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
 	}
 	if m.WasMadeWithoutSource() && r.State != nil {
@@ -132,8 +132,8 @@ func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 
 // storeNewMove saves a new move and the source offsets of its groups. Another process may have put the same groups into
 // another wave meanwhile, so it checks for that again once its own file is visible.
-func (r *runner) storeNewMove(ctx context.Context, m *history.Move, ready *Readiness) error {
-	if err := r.saveSource(ctx, ready); err != nil {
+func (r *runner) storeNewMove(ctx context.Context, m *history.Move, found *checkResult) error {
+	if err := r.saveSource(ctx, found); err != nil {
 		return refusef("saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
 	}
 	if err := r.save(); err != nil || r.move != nil {
@@ -161,11 +161,11 @@ func (r *runner) recheckDeployment(ctx context.Context) error {
 		return nil
 	}
 	r.readPair(ctx)
-	loops, err := r.loopObstacles(ctx)
+	loops, err := r.checkLoops(ctx)
 	if err != nil {
 		return err
 	}
-	if err := r.stopOnObstacles(append(r.unappliedSpecObstacles(), loops...), nil); err != nil {
+	if err := r.stopOnObstacles(append(unappliedSpecObstacles(r.readUnappliedSpecs()), loops...), nil); err != nil {
 		return err
 	}
 	return r.recheckArrivals(ctx)

@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -8,7 +9,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -26,25 +30,25 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
 	r, err := newRoute(reading, &q, &history.Wave{Selection: q.Selection, IsConsumersOnly: q.IsConsumersOnly}, waves)
-	var ready *Readiness
 	if err == nil {
-		ready, err = r.check(reading)
+		var found *checkResult
+		if found, err = r.check(reading, func(*history.Wave) error { return nil }); err == nil {
+			return found.Readiness, nil
+		}
 	}
 
 	isClusterUnreadable := r != nil && ctx.Err() == nil && problem.KindOf(err) == problem.Incomplete
 	if !isClusterUnreadable {
-		return ready, err
+		return nil, err
 	}
-	ready = r.newReadiness()
-	unread := r.unreadableClusterObstacle(err)
-	ready.setVerdict([]Obstacle{unread}, nil)
+	ready := r.newReadiness(r.Now())
+	r.setVerdict(ready, r.unreadableClusterObstacle(operations.ToCodedError(err), r.failoverAfter(err)))
 	return ready, nil
 }
 
-// unreadableClusterObstacle converts the error of a failed read into an obstacle, that is, a reason not to move yet. If
-// the source could not be read, the obstacle's fix also offers a failover.
-func (r *route) unreadableClusterObstacle(err error) Obstacle {
-	cause := operations.ToCodedError(err)
+// unreadableClusterObstacle converts the error of a failed read into an obstacle. failover is the command line to offer if
+// the source is lost for good, or "".
+func (r *route) unreadableClusterObstacle(cause *problem.Error, failover string) []Obstacle {
 	unread := Obstacle{
 		ID:        cause.Code.String(),
 		Title:     "A cluster could not be read",
@@ -52,81 +56,162 @@ func (r *route) unreadableClusterObstacle(err error) Obstacle {
 		Fix:       textFix("%s", cause.Advice),
 		IsUnknown: true,
 	}
-	if command := r.failoverAfter(err); command != "" {
+	if failover != "" {
 		text := repair.Failover{Source: strconv.Quote(r.fromInfo.Alias)}.Condition()
-		unread.Fix.Steps = []finding.FixStep{{Text: text, Command: command}}
+		unread.Fix.Steps = []finding.FixStep{{Text: text, Command: failover}}
 	}
-	return unread
+	return []Obstacle{unread}
 }
 
-// check runs the readiness check on connected clusters.
-func (r *route) check(ctx context.Context) (*Readiness, error) {
+// checkResult is the report of a readiness check, with what a move that begins must record beside it.
+type checkResult struct {
+	*Readiness
+	plan           *plan.Plan // nil if the check has ended before it
+	inventory      *saved.Inventory
+	usesReturnFlow bool
+	otherFlows     []history.OtherFlow
+	takesAll       bool            // see history.Move.TakesAll
+	unsetGroups    plan.Shortfalls // selected groups that a failover cannot move; see plan.Plan.UnsetGroups
+}
+
+// saveWave stores a wave to whose history the check has added topics.
+type saveWave func(*history.Wave) error
+
+// check runs the readiness check on connected clusters. It changes nothing there, and no file unless through save.
+func (r *route) check(ctx context.Context, save saveWave) (*checkResult, error) {
 	r.readPair(ctx)
-	ready := r.newReadiness()
-	obstacles, err := r.findObstacles(ctx, ready)
+	found := &checkResult{Readiness: r.newReadiness(r.Now())}
+	obstacles, err := r.findObstacles(ctx, found, save)
 	if err != nil {
 		return nil, err
 	}
-	obstacles = append(obstacles, r.rehearsalObstacles(ready.plan)...)
-	ready.setVerdict(r.obstaclesOfDrill(obstacles), r.acceptedIDs())
-	return ready, nil
+	obstacles = append(obstacles, r.checkRehearsal(found.plan)...)
+	found.RefusedGroups = refusedGroups(found.plan)
+	r.setVerdict(found.Readiness, obstacles)
+	return found, nil
 }
 
-// findObstacles selects the wave (the groups and topics that move together), checks its replication and its
-// applications, and returns all obstacles, accepted or not. It fills in ready, except for the verdict.
-func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles []Obstacle, _ error) {
-	view, err := r.readInventory(ctx, ready)
+// findObstacles returns all obstacles, accepted or not. It ends early where further ones would only be consequences, which
+// also spares the reads that they need.
+func (r *route) findObstacles(ctx context.Context, found *checkResult, save saveWave) ([]Obstacle, error) {
+	view, err := r.takeInventory(ctx, found)
 	if err != nil {
 		return nil, err
 	}
-	feed, err := r.checkFeed(ctx, ready)
-	if remaining, _ := splitAccepted(feed, r.acceptedIDs()); err != nil || len(remaining) > 0 {
-		return feed, err // other obstacles would be its consequences
+	change, err := r.readFeedChange(ctx, view.inventory)
+	if err != nil {
+		return nil, err
 	}
+	ofFeed := r.feedObstacle(change)
+	if r.isBlockedBy(ofFeed) {
+		return ofFeed, nil
+	}
+
 	r.recallChainedTopics(view)
-	isNothingKnown := r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0
-	if isNothingKnown {
-		ready.Notes = nil // the plan has them, and says where offsets could come from
-		return r.addPlan(ctx, ready), nil
+	if r.isNothingKnown(view) {
+		found.Notes = nil // the plan has them, and says where offsets could come from
+		return r.addPlan(ctx, found), nil
+	}
+	if err := r.selectWave(found, view); err != nil {
+		return nil, err
+	}
+	upstream := r.upstreamGroupObstacles(found.Groups, r.readFlowWithFeeders(ctx, r.unmovedGroups(found.Groups)))
+	if r.isBlockedBy(upstream) { // a plan would take synced offsets for the groups' own
+		return slices.Concat(ofFeed, upstream), nil
+	}
+	if err := r.settleTopics(ctx, found, view, save); err != nil {
+		return nil, err
 	}
 
-	ready.Set, err = r.selectSet(view)
+	var ofOffsets []Obstacle
+	if r.isSourceLost() {
+		ofOffsets, err = r.checkFailover(ctx, found, view)
+	} else {
+		ofOffsets, err = r.checkReplication(ctx, found, view)
+	}
+	if err != nil || found.plan == nil {
+		return ofOffsets, err
+	}
+
+	obstacles := slices.Concat(r.syncTowardsHomeObstacle(found.Groups, view), r.testOutputObstacle(found.Groups, view))
+	obstacles = slices.Concat(obstacles, ofFeed, upstream, ofOffsets)
+	ofApplications, err := r.checkApplications(ctx, found, view, obstacles)
+	return slices.Concat(obstacles, ofApplications, r.checkOtherFlows(found)), err
+}
+
+// takeInventory returns the source's groups and topics. If the source is lost, they come from the state file and the
+// checkpoints, and found.plan is set to a plan for all of them.
+func (r *route) takeInventory(ctx context.Context, found *checkResult) (*sourceView, error) {
+	if !r.isSourceLost() {
+		view, err := r.readInventory(ctx)
+		if err == nil {
+			found.inventory = view.inventory
+		}
+		return view, err
+	}
+	all, err := r.readPlanOfAllGroups(ctx)
 	if err != nil {
 		return nil, err
 	}
-	upstream := r.upstreamGroupObstacles(ctx, ready.Groups)
-	if len(upstream) > 0 && !r.isAccepted(NotOnSource) {
-		return slices.Concat(feed, upstream), nil // a plan would take synced offsets for the groups' own
-	}
-	if err := r.addLackingTopics(ctx, ready, view); err != nil {
-		return nil, err
-	}
-	if err := r.narrowToMovingParts(ctx, ready, view); err != nil {
-		return nil, err
-	}
-	if !ready.IsConsumersOnly {
-		ready.LinkedSets = view.linkedSets(ready.Groups)
-	}
-
-	if r.isSourceLost() {
-		obstacles, err = r.checkFailover(ctx, ready, view)
-	} else {
-		obstacles, err = r.checkReplication(ctx, ready, view)
-	}
-	if err != nil || ready.plan == nil {
-		return obstacles, err
-	}
-	obstacles = slices.Concat(r.drillObstacles(ready.Groups, view), feed, upstream, obstacles)
-	obstacles, err = r.checkApplications(ctx, ready, view, obstacles)
-	return append(obstacles, r.checkOtherFlows(ready)...), err
+	found.plan = all
+	found.unsetGroups = lists.Filter(all.UnsetGroups, func(unset plan.Shortfall) bool { return r.wouldFailOver(unset.Group) })
+	found.note(r.unknownSourceNotes(all, found.unsetGroups)...)
+	return r.recallInventory(all), nil
 }
 
-// readInventory reads the source's groups and topics, and keeps them in ready.inventory. If the source is lost, it
-// takes them from the state file and the checkpoints instead. In both cases it sets r.sourceTopics.
-func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceView, error) {
-	if r.isSourceLost() {
-		return r.recallInventory(ctx, ready)
+// selectWave sets the groups and topics that move.
+func (r *route) selectWave(found *checkResult, view *sourceView) error {
+	chosen, err := r.selectSet(view)
+	if err != nil {
+		return err
 	}
+	found.Set, found.takesAll = chosen.Set, chosen.takesAll
+	r.previous, r.outputs = chosen.previous, chosen.outputs
+	return nil
+}
+
+// settleTopics adds the topics that a failback must bring along, and removes those of the groups' other parts.
+func (r *route) settleTopics(ctx context.Context, found *checkResult, view *sourceView, save saveWave) error {
+	if err := r.addLackingTopics(ctx, found.Readiness, view, save); err != nil {
+		return err
+	}
+	divided := r.groupsWithOtherParts(found.Groups, view)
+	live, err := r.readSourceGroups(ctx, divided)
+	if err != nil {
+		return err
+	}
+	found.Topics, r.sourceTopics = r.narrowToMovingParts(found.Set, view, divided, live)
+	found.Staying = r.stayingSubscriptions(found.Groups)
+	found.note(r.stayingPartsNotes(found.Staying)...)
+	if !found.IsConsumersOnly {
+		found.LinkedSets = view.linkedSets(found.Groups)
+	}
+	return nil
+}
+
+// isNothingKnown reports whether a failover has neither groups nor producers to move.
+func (r *route) isNothingKnown(view *sourceView) bool {
+	return r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0
+}
+
+// isBlockedBy reports whether the operator has yet to remove or accept one of the obstacles.
+func (r *route) isBlockedBy(obstacles []Obstacle) bool {
+	remaining, _ := splitAccepted(obstacles, r.acceptedIDs())
+	return len(remaining) > 0
+}
+
+// refusedGroups returns the groups for which a plan sets no offsets. p may be nil.
+func refusedGroups(p *plan.Plan) (groups []string) {
+	for _, g := range cmp.Or(p, &plan.Plan{}).Groups {
+		if g.Action == plan.ActionRefused {
+			groups = append(groups, g.Group)
+		}
+	}
+	return groups
+}
+
+// readInventory reads the groups and topics of a source that is not lost, and sets r.sourceTopics.
+func (r *route) readInventory(ctx context.Context) (*sourceView, error) {
 	started := r.Now()
 	known, err := r.from.inventory(ctx)
 	if err != nil {
@@ -135,72 +220,91 @@ func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceVie
 	inventory.NewReader(r.from.client).AddPipelines(ctx, known, nil)
 	known.ReadAt = started.UnixMilli()
 	r.sourceTopics = known.Consumed
-	ready.inventory = known
 	return newSourceView(r.from.alias, known), nil
+}
+
+// readSourceGroups returns the members and offsets of groups on the source, or nil if that is lost.
+func (r *route) readSourceGroups(ctx context.Context, ids []string) (map[string]apply.LiveGroup, error) {
+	if len(ids) == 0 || r.isSourceLost() {
+		return nil, nil
+	}
+	return r.from.groups(ctx, ids)
 }
 
 // checkReplication returns the obstacles to replicating the wave's records and translating its offsets. In a failback,
 // it also checks the return flow, which replicates back the records produced since the previous move. It sets
-// ready.plan, unless that flow must be set up or repaired first.
-func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
-	missingReturnFlow, usesReturnFlow, err := r.checkReturnFlow(ctx, ready.Topics)
+// found.plan, unless that flow must be set up or repaired first.
+func (r *route) checkReplication(ctx context.Context, found *checkResult, view *sourceView) ([]Obstacle, error) {
+	back, err := r.readReturnFlow(ctx, found.Topics)
 	if err != nil {
 		return nil, err
 	}
-	ready.usesReturnFlow = usesReturnFlow
-	mixed, err := r.mixedTopicsObstacle(ctx, ready.Topics)
-	if err != nil || len(mixed) > 0 && !r.isAccepted(MixedTopics) { // no return flow is offered before that is settled
-		return mixed, err
-	}
-	loops, err := r.loopObstacles(ctx)
+	found.usesReturnFlow = back.isNeeded
+	mixedTopics, err := r.readMixedTopics(ctx, found.Topics)
 	if err != nil {
 		return nil, err
 	}
+	mixed := r.mixedTopicsObstacle(mixedTopics)
+	if r.isBlockedBy(mixed) { // no return flow is offered before that is settled
+		return mixed, nil
+	}
+	ofLoops, err := r.checkLoops(ctx)
+	if err != nil {
+		return nil, err
+	}
+	unapplied := unappliedSpecObstacles(r.readUnappliedSpecs())
 
 	// If the flow that replicates records back is missing, go no further: other obstacles would be its consequences.
-	if len(missingReturnFlow) > 0 {
-		unapplied := r.unappliedSpecObstacles()
-		if len(unapplied) > 0 && !r.isAccepted(unapplied[0].ID) {
-			// The steps follow from the spec. If its exclusion is not in effect, they could start a loop.
-			ready.note("This move also needs a return flow. Its steps are shown once the resource is applied.")
-			return slices.Concat(unapplied, loops), nil
+	if missing := r.returnFlowObstacle(back); len(missing) > 0 {
+		if r.isBlockedBy(unapplied) { // the steps follow from the spec, and could start a loop if its exclusion is not in effect
+			found.note(laterReturnFlowNote)
+			return slices.Concat(unapplied, ofLoops), nil
 		}
-		return slices.Concat(unapplied, withoutIDsOf(missingReturnFlow, loops), missingReturnFlow), nil
+		return slices.Concat(unapplied, withoutIDsOf(missing, ofLoops), missing), nil
 	}
 
-	diagnosed, err := r.diagnose(ctx, ready, view)
+	diagnosed, err := r.checkFlow(ctx, found, view)
 	if err != nil {
 		return nil, err
 	}
-	obstacles := slices.Concat(mixed, r.unappliedSpecObstacles(), loops, withoutIDsOf(loops, diagnosed))
-
+	obstacles := slices.Concat(mixed, unapplied, ofLoops, withoutIDsOf(ofLoops, diagnosed))
 	// Make no plan while the return flow is down: the plan's obstacles would only be consequences of that.
 	connectorDown := codes.SourceConnectorNotWorking.String()
-	if usesReturnFlow && hasObstacle(obstacles, connectorDown) && !r.isAccepted(connectorDown) {
+	if back.isNeeded && hasObstacle(obstacles, connectorDown) && !r.isAccepted(connectorDown) {
 		return obstacles, nil
 	}
-	return r.checkPlan(ctx, ready, obstacles)
+	return r.checkPlan(ctx, found, obstacles)
 }
 
-// checkPlan translates the groups' current offsets into ready.plan. To the obstacles found so far, it adds those of
+const laterReturnFlowNote = "This move also needs a return flow. Its steps are shown once the resource is applied."
+
+// checkPlan translates the groups' current offsets into found.plan. To the obstacles found so far, it adds those of
 // the plan, and one if its replication lag is not seen to shrink.
-func (r *route) checkPlan(ctx context.Context, ready *Readiness, obstacles []Obstacle) (_ []Obstacle, err error) {
-	ready.plan, err = r.plan(ctx, ready.Set, forCheck)
+func (r *route) checkPlan(ctx context.Context, found *checkResult, obstacles []Obstacle) (_ []Obstacle, err error) {
+	found.plan, err = r.plan(ctx, found.Set, forCheck)
 	if err != nil {
 		return nil, err
 	}
-	if slices.ContainsFunc(ready.plan.Groups, func(g plan.Group) bool { return g.Persistence.IsPrevented }) {
+	obstacles = append(r.withoutRefutedByPlan(obstacles, found.plan), r.addPlan(ctx, found)...)
+	if found.usesReturnFlow && !r.isActiveActive() {
+		stalled, err := r.awaitArrivals(ctx, found.plan)
+		if err != nil {
+			return nil, err
+		}
+		return r.withReturnLag(obstacles, found.plan, stalled), nil
+	}
+	if r.isBlockedBy(obstacles) {
+		return obstacles, nil // it is not worth waiting for records to arrive
+	}
+	stalled, err := r.arrivalObstacles(ctx, found.plan)
+	return append(obstacles, stalled...), err
+}
+
+// withoutRefutedByPlan removes, in place, the obstacles of a diagnosis that do not hold for the move that p plans.
+func (r *route) withoutRefutedByPlan(obstacles []Obstacle, p *plan.Plan) []Obstacle {
+	if slices.ContainsFunc(p.Groups, func(g plan.Group) bool { return g.Persistence.IsPrevented }) {
 		// The operator has switched off the sync for these groups, as the fix of MM2D-710 says.
 		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.IsFailoverOnly })
 	}
-	obstacles = append(slices.DeleteFunc(obstacles, r.isCausedByOtherParts), r.addPlan(ctx, ready)...)
-
-	if ready.usesReturnFlow && !r.isActiveActive() {
-		return r.withReturnLag(ctx, obstacles, ready.plan)
-	}
-	if remaining, _ := splitAccepted(obstacles, r.acceptedIDs()); len(remaining) > 0 {
-		return obstacles, nil // it is not worth waiting for records to arrive
-	}
-	stalled, err := r.arrivalObstacles(ctx, ready.plan)
-	return append(obstacles, stalled...), err
+	return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return r.isCausedByOtherParts(o) })
 }

@@ -49,7 +49,7 @@ func (c *cluster) wrapReadError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return problem.Wrap(problem.Incomplete, &ReadError{c.alias, err})
+	return problem.Wrap(problem.Incomplete, &ReadError{Cluster: c.alias, Err: err})
 }
 
 // id connects to the cluster and returns its cluster ID.

@@ -27,39 +27,55 @@ var returnFlowCodes = []finding.Code{
 	codes.FailbackReinjects,
 }
 
-// diagnose runs the checks of the diagnose command on the flow that replicates the records of a wave (groups that move
-// together) to the target. It returns the findings that are obstacles, or reasons not to move yet, and adds notes to
-// ready. On the groups' first move, it also sets the cost of a failover and the topics that no group consumes.
-func (r *route) diagnose(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
-	s := r.sessionFor(ready.Groups)
-	defer s.Close()
-	needsFlow := r.previous == nil || ready.usesReturnFlow
-	if !needsFlow || !r.selectOwnFlow(s) {
+// checkFlow returns the obstacles that a diagnosis finds in the flow which replicates the wave's records to the target. On the
+// groups' first move, it also sets the cost of a failover and the topics that no group consumes.
+func (r *route) checkFlow(ctx context.Context, found *checkResult, view *sourceView) ([]Obstacle, error) {
+	report, err := r.readDiagnosis(ctx, found.Groups, found.usesReturnFlow)
+	if report == nil {
+		return nil, err
+	}
+	obstacles, notes := r.flowObstacles(report, found.Groups)
+	found.note(notes...)
+	if r.isFirstMove(found.Groups) {
+		found.Failover = failoverCostOf(report)
+		found.UnconsumedTopics = r.topicsInNoWave(report, view.usedTopics(found.Topics))
+	}
+	return obstacles, nil
+}
+
+// isFirstMove reports whether the move takes groups that no move has brought to its source.
+func (r *route) isFirstMove(groups []string) bool { return r.previous == nil && len(groups) > 0 }
+
+// readDiagnosis runs the checks of the diagnose command on the flow in the move's direction. It returns nil if the move needs no
+// such flow, or the input lacks it.
+func (r *route) readDiagnosis(ctx context.Context, groups []string, usesReturnFlow bool) (*finding.Report, error) {
+	fork := r.sessionFor(groups)
+	defer fork.Close()
+	needsFlow := r.previous == nil || usesReturnFlow
+	if !needsFlow || !r.selectOwnFlow(fork) {
 		return nil, nil
 	}
-	s.Request.AllReplicatedTopics = true
-
-	isFirstMove := r.previous == nil && len(ready.Groups) > 0
-	result, err := diagnose.Run(ctx, s, r.diagnosisOptions(isFirstMove))
+	fork.Request.AllReplicatedTopics = true
+	result, err := diagnose.Run(ctx, fork, r.diagnosisOptions(r.isFirstMove(groups)))
 	if err != nil {
 		return nil, err
 	}
+
 	report := result.Report
 	if len(r.wave.Selection.Groups) > 0 { // naming a group says where it lives
-		report.Findings = filter(report.Findings, func(f finding.Finding) bool {
-			return f.Code != codes.GroupHomeUnknown
-		})
+		report.Findings = filter(report.Findings, func(f finding.Finding) bool { return f.Code != codes.GroupHomeUnknown })
 	}
+	return report, nil
+}
 
-	obstacles, notes := diagnosisObstacles(report, isFirstMove)
-	ready.note(notes...)
-	if !isFirstMove {
+// flowObstacles returns the obstacles and notes that a diagnosis of the move's flow has for the groups.
+func (r *route) flowObstacles(report *finding.Report, groups []string) (obstacles []Obstacle, notes []string) {
+	obstacles, notes = diagnosisObstacles(report, r.isFirstMove(groups))
+	if !r.isFirstMove(groups) {
 		// A return flow that is starting looks like a fault without a cause. The plan shows if records are missing.
-		return filter(obstacles, func(o Obstacle) bool { return o.ID != codes.NoKnownCause.String() }), nil
+		obstacles = filter(obstacles, func(o Obstacle) bool { return o.ID != codes.NoKnownCause.String() })
 	}
-	ready.Failover = failoverCostOf(report)
-	ready.UnconsumedTopics = r.topicsInNoWave(report, view.usedTopics(ready.Topics))
-	return obstacles, nil
+	return obstacles, notes
 }
 
 // diagnosisOptions returns r.Diagnosis with the measuring of replication lag switched on. Unless runsAllChecks is set,
@@ -120,9 +136,9 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 		switch {
 		case f.Severity == finding.Info:
 		case f.Slug == slugs.NoStandbyOffset && !isAboutRecords: // the move sets these offsets
-		case f.Slug == slugs.GroupAwayFromHome: // noteResidents names these groups, also without a diagnosis
+		case f.Slug == slugs.GroupAwayFromHome: // residentsNotes names these groups, also without a diagnosis
 		case f.Code == codes.DrillUnderWay: // the move waits for the test consumers, and rewinds their offsets
-		case f.Code == codes.ApplicationACLMissing: // accessObstacles makes the same comparison, for the wave
+		case f.Code == codes.ApplicationACLMissing: // checkAccess makes the same comparison, for the wave
 		case f.Severity == finding.Error || isGraveWarning:
 			isAboutOffsets := f.Stage == finding.StageCheckpoints || f.Stage == finding.StageCommit
 			o := obstacleOf(&f, modeOf(r))

@@ -171,7 +171,7 @@ func (r *runner) readStateFromSource(ctx context.Context, groups []string) error
 	set := view.setOf(filter(groups, view.hasGroup), nil)
 	if len(groups) == 0 {
 		var err error
-		if set, err = view.selectSet(history.Selection{Groups: r.wave.Selection.Groups}, view.hasGroup); err != nil {
+		if set, err = selectAmong(view, history.Selection{Groups: r.wave.Selection.Groups}, view.hasGroup); err != nil {
 			return err
 		}
 	}
@@ -217,12 +217,12 @@ func groupsCommittingBetween(earlier, later *plan.Plan) (groups []string) {
 	before := map[groupPartition]int64{}
 	for g, row := range earlier.Rows() {
 		if row.CurrentCommit != nil {
-			before[groupPartition{g.Group, row.TargetPartition()}] = row.CurrentCommit.Offset
+			before[groupPartition{group: g.Group, TopicPartition: row.TargetPartition()}] = row.CurrentCommit.Offset
 		}
 	}
 	for g, row := range later.Rows() {
 		now := row.CurrentCommit
-		hasChanged := now != nil && now.Offset != before[groupPartition{g.Group, row.TargetPartition()}]
+		hasChanged := now != nil && now.Offset != before[groupPartition{group: g.Group, TopicPartition: row.TargetPartition()}]
 		if hasChanged && !row.MayBeSynced {
 			groups = append(groups, g.Group)
 		}

@@ -6,28 +6,19 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
-
-// drillObstacles returns the reasons why a test of the groups on the standby could harm production.
-func (r *route) drillObstacles(groups []string, view *sourceView) []Obstacle {
-	if r.Drill != StartDrill {
-		return nil
-	}
-	return slices.Concat(r.syncTowardsHomeObstacle(groups, view), r.testOutputObstacle(groups, view))
-}
 
 // obstaclesOfDrill returns those obstacles of a failover that also hold for the run's drill. MirrorMaker 2 keeps running in
 // a drill, and may raise the offsets as on any other day. Its end must not wait for anything that the operator could accept.
 func (r *route) obstaclesOfDrill(obstacles []Obstacle) []Obstacle {
 	return slices.DeleteFunc(obstacles, func(o Obstacle) bool {
-		isOverwrite := o.ID == codes.WillBeOverwritten.String()
 		isOnlyShown := o.ID == MissingRecords
-		return r.Drill == StartDrill && isOverwrite || r.Drill == EndDrill && o.IsAcceptable && !isOnlyShown
+		return r.Drill == StartDrill && isOverwrite(o) || r.Drill == EndDrill && o.IsAcceptable && !isOnlyShown
 	})
 }
 
@@ -48,6 +39,9 @@ func (r *route) mayDrillUnnamed(group string) bool {
 // syncTowardsHomeObstacle returns an obstacle if the opposite flow could commit the progress of the test consumers at home
 // (KAFKA-18995). A flow that is merely stopped counts, since it may be started during the drill.
 func (r *route) syncTowardsHomeObstacle(groups []string, view *sourceView) []Obstacle {
+	if r.Drill != StartDrill {
+		return nil
+	}
 	opposite := r.direction().Reversed()
 	o := Obstacle{
 		ID:     SyncTowardsHome,
@@ -90,7 +84,7 @@ func (r *route) syncTowardsHomeObstacle(groups []string, view *sourceView) []Obs
 // A properties file speaks for both directions.
 func (r *route) mayLackOppositeFlow(view *sourceView) bool {
 	f := r.forwardFlow()
-	_, isDescribed := r.Session.FindFlow(r.direction().Reversed())
+	isDescribed := slices.ContainsFunc(r.flowsBetweenClusters(), func(f snapshot.Flow) bool { return f.Source == r.toInfo.Alias })
 	if f == nil || isDescribed || f.FileConfig.Known() && !f.RunsOnConnect() {
 		return false
 	}
@@ -100,6 +94,9 @@ func (r *route) mayLackOppositeFlow(view *sourceView) bool {
 // testOutputObstacle returns an obstacle for the groups that are known to write: a drill can take back their offsets, but
 // not their records.
 func (r *route) testOutputObstacle(groups []string, view *sourceView) []Obstacle {
+	if r.Drill != StartDrill {
+		return nil
+	}
 	var writers history.Set
 	for _, id := range groups {
 		if topics := slices.Concat(view.outputs[id], view.changelogsOf(id)); len(topics) > 0 {

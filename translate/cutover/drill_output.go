@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -38,23 +39,31 @@ func (r *runner) measureTestOutput(ctx context.Context) error {
 	return nil
 }
 
-// noteTestOutput names the topics that have grown during a drill, for the real move that ends it.
-func (r *route) noteTestOutput(ctx context.Context, ready *Readiness) {
-	start := r.startOfDrill(ready.Groups)
+// readTestOutput returns, sorted, the topics that have grown during a drill of the groups, for the real move that ends it.
+func (r *route) readTestOutput(ctx context.Context, groups []string) ([]string, error) {
+	start := r.startOfDrill(groups)
 	if start == nil || r.Drill != NoDrill {
-		return
+		return nil, nil
 	}
 	sizes, err := r.sumsOfLogEnds(ctx, slices.Sorted(maps.Keys(start.LogEnds)))
 	if err != nil {
-		ready.notef("This move ends a drill. It is unknown what the test has produced: %v", err)
-		return
+		return nil, err
 	}
 	end := &history.Drill{LogEnds: sizes}
 	countProduced(end, start, nil)
-	if len(end.Produced) > 0 {
-		ready.notef("This move ends a drill. Consumers will get what these topics on %q have received during it: %s",
-			r.toInfo.Alias, flow.JoinTruncated(slices.Sorted(maps.Keys(end.Produced)), 8))
+	return slices.Sorted(maps.Keys(end.Produced)), nil
+}
+
+// testOutputNotes name the topics that have grown during a drill which this move ends, or the error that hides them.
+func (r *route) testOutputNotes(grown []string, err error) []string {
+	switch {
+	case err != nil:
+		return []string{fmt.Sprintf("This move ends a drill. It is unknown what the test has produced: %v", err)}
+	case len(grown) == 0:
+		return nil
 	}
+	return []string{fmt.Sprintf("This move ends a drill. Consumers will get what these topics on %q have received during it: %s",
+		r.toInfo.Alias, flow.JoinTruncated(grown, 8))}
 }
 
 // sumsOfLogEnds adds up the log end offsets of each of the topics that exists on the target.

@@ -9,14 +9,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
-	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 // addDrillTasks adds to the status the drills that are under way, and the moves that are disputed.
-func (s *Status) addDrillTasks(ctx context.Context, r *route) {
+func (r *route) addDrillTasks(ctx context.Context, status *Status) {
 	for _, drill := range r.history.Drills() {
 		if drill.IsUnderWay() {
-			s.Tasks = append(s.Tasks, Task{
+			status.Tasks = append(status.Tasks, Task{
 				Kind:    history.TaskEndDrill,
 				From:    r.history.OtherCluster(drill.Standby),
 				To:      drill.Standby,
@@ -30,9 +29,9 @@ func (s *Status) addDrillTasks(ctx context.Context, r *route) {
 	for _, e := range r.history.MovesToConfirm() {
 		switch move := r.evidenceOn(e, flows); {
 		case move.IsDisputed():
-			s.addDispute(r, e, move)
+			r.addDispute(status, e, move)
 		case mayHaveStayed(move, flows):
-			s.Tasks = append(s.Tasks, Task{
+			status.Tasks = append(status.Tasks, Task{
 				Kind:    history.TaskRuleOutDrill,
 				From:    move.From,
 				To:      move.To,
@@ -40,8 +39,8 @@ func (s *Status) addDrillTasks(ctx context.Context, r *route) {
 				Groups:  move.Undated,
 				Command: r.endAsDrillCommand(e.Wave),
 			})
-		case s.IsLive && !r.isConnectedTo(move.From):
-			s.Notes = append(s.Notes, r.laterStateNotes(e)...)
+		case status.IsLive && !r.isConnectedTo(move.From):
+			status.Notes = append(status.Notes, r.laterStateNotes(e)...)
 		}
 	}
 }
@@ -56,21 +55,21 @@ func (r *route) lookForLateCommits(ctx context.Context) history.FlowsBySource {
 }
 
 // addDispute makes it the first task to say whether a move was a drill.
-func (s *Status) addDispute(r *route, e history.Entry, move snapshot.UnconfirmedMove) {
+func (r *route) addDispute(status *Status, e history.Entry, move snapshot.UnconfirmedMove) {
 	ifDrill := r.endAsDrillCommand(e.Wave)
 	if !r.isConnectedTo(move.From) {
 		ifDrill = r.failoverCommand(move.From, move.To) + " --accept " + AcceptWasDrill
 	}
 	// After a planned move, the task about the stragglers is the other answer.
 	isAboutStragglers := func(t Task) bool { return t.Wave == move.Wave && t.Kind.IsAboutStragglers() }
-	if at := slices.IndexFunc(s.Tasks, isAboutStragglers); at >= 0 && !e.IsFailover() {
-		s.Tasks[at].DrillCommand = ifDrill
+	if at := slices.IndexFunc(status.Tasks, isAboutStragglers); at >= 0 && !e.IsFailover() {
+		status.Tasks[at].DrillCommand = ifDrill
 		return
 	}
 
-	for i, g := range s.Groups {
+	for i, g := range status.Groups {
 		if sorted.Contains(move.Groups, g.Group) {
-			s.Groups[i].Problem = history.MoveDisputed
+			status.Groups[i].Problem = history.MoveDisputed
 		}
 	}
 	settle := Task{
@@ -82,14 +81,13 @@ func (s *Status) addDispute(r *route, e history.Entry, move snapshot.Unconfirmed
 		Command:      r.RunCommand(e.Wave, "--accept", AcceptRealMove),
 		DrillCommand: ifDrill,
 	}
-	s.Tasks = append([]Task{settle}, filter(s.Tasks, func(t Task) bool { return t.Kind.HoldsInDispute() })...)
-	s.WayBack, s.Notes = nil, nil
+	status.Tasks = append([]Task{settle}, filter(status.Tasks, func(t Task) bool { return t.Kind.HoldsInDispute() })...)
+	status.WayBack, status.Notes = nil, nil
 }
 
 // laterStateNotes warns if the state file has read a lost source after the move e, and has found other offsets there.
 func (r *route) laterStateNotes(e history.Entry) []string {
-	path, _ := r.keptStateFile()
-	saved, _ := operations.ReadStateFile(path) // a file that cannot be read shows nothing
+	path, saved := r.readKeptState()
 	changed := r.history.ChangedInState(e, saved.Find(e.Direction().String()))
 	if len(changed) == 0 {
 		return nil

@@ -27,26 +27,26 @@ func (r *runner) recordEarlierFailover(ctx context.Context) error {
 	if err := r.checkPairOfEarlierFailover(); err != nil {
 		return err
 	}
-	ready := r.newReadiness()
-	view, err := r.readInventory(ctx, ready)
+	found := &checkResult{Readiness: r.newReadiness(r.Now())}
+	view, err := r.takeInventory(ctx, found)
 	if err != nil {
 		return err
 	}
-	onTarget, err := r.selectMovedSet(ctx, ready, view)
+	onTarget, err := r.selectMovedSet(ctx, found, view)
 	if err != nil {
 		return err
 	}
-	if ready.plan, err = r.plan(ctx, ready.Set, forCheck); err != nil {
+	if found.plan, err = r.plan(ctx, found.Set, forCheck); err != nil {
 		return err
 	}
-	ends, err := r.findEndsAtFailover(ctx, ready)
+	ends, err := r.findEndsAtFailover(ctx, found)
 	if err != nil {
 		return err
 	}
 	// Commit times do not show every later commit: a rebalance on the target hides when the group came, and they may be unreadable.
-	ready.notef("The groups' offsets on %q count as consumed. If a test consumer or a reset has raised one since the failover, "+
+	found.notef("The groups' offsets on %q count as consumed. If a test consumer or a reset has raised one since the failover, "+
 		"set it back first, or the group will skip those records.", r.fromInfo.Alias)
-	if r.report(Event{Kind: EventRecording, Readiness: ready}); r.DryRun {
+	if r.report(Event{Kind: EventRecording, Readiness: found.Readiness}); r.DryRun {
 		return nil
 	}
 
@@ -56,8 +56,8 @@ func (r *runner) recordEarlierFailover(ctx context.Context) error {
 			return err
 		}
 	}
-	ready.plan = planOfEarlierFailover(ready.plan, ends.highest)
-	return r.saveEarlierFailover(r.newEarlierFailover(ready, started, ends.lowest, onTarget), ready.plan, ends.lowest)
+	found.plan = planOfEarlierFailover(found.plan, ends.highest)
+	return r.saveEarlierFailover(r.newEarlierFailover(found, started, ends.lowest, onTarget), found.plan, ends.lowest)
 }
 
 // checkPairOfEarlierFailover refuses the flows under which the logs no longer show where the failover happened.
@@ -80,15 +80,15 @@ func (r *runner) checkPairOfEarlierFailover() error {
 	return nil
 }
 
-// selectMovedSet sets ready.Set to the selected groups that have offsets on the target, and returns their state there. Without a
+// selectMovedSet sets found.Set to the selected groups that have offsets on the target, and returns their state there. Without a
 // selection it adds all replicated topics, since their producers have lost their cluster too.
-func (r *runner) selectMovedSet(ctx context.Context, ready *Readiness, view *sourceView) (map[string]apply.LiveGroup, error) {
+func (r *runner) selectMovedSet(ctx context.Context, found *checkResult, view *sourceView) (map[string]apply.LiveGroup, error) {
 	sel := r.wave.Selection
 	isOnSource := func(id string) bool {
 		return (!r.history.HasMoved(id) || r.history.Location(id) == r.fromInfo.Alias) && !r.pair.runsOnBothByDesign(id)
 	}
 	isFree := func(id string) bool { return isOnSource(id) && r.thirdHostOf(id) == "" }
-	selected, err := view.selectSet(sel, isFree)
+	selected, err := selectAmong(view, sel, isFree)
 	if err = cmp.Or(err, r.refuseDeparted(selected.Groups)); err != nil {
 		return nil, err
 	}
@@ -105,19 +105,19 @@ func (r *runner) selectMovedSet(ctx context.Context, ready *Readiness, view *sou
 		return nil, err
 	}
 	if stayed := without(selected.Groups, moved); len(stayed) > 0 {
-		ready.notef("These groups have no offsets on %q, and are left out: %s.", r.toInfo.Alias, flow.JoinTruncated(stayed, 5))
+		found.notef("These groups have no offsets on %q, and are left out: %s.", r.toInfo.Alias, flow.JoinTruncated(stayed, 5))
 	}
 	if idle := filter(moved, func(id string) bool { return !onTarget[id].IsRunning() }); len(idle) > 0 {
-		ready.notef("These groups have no members on %q: %s. Their offsets there count as consumed; if a test has left them, "+
+		found.notef("These groups have no members on %q: %s. Their offsets there count as consumed; if a test has left them, "+
 			"add --exclude-group.", r.toInfo.Alias, flow.JoinTruncated(idle, 5))
 	}
 	topics := selected.Topics
 	if len(sel.Groups)+len(sel.Topics) == 0 {
 		topics = append(topics, r.replicatedTopics()...)
 	}
-	ready.notef("If producers write to other topics on %q, add each with --topic on the way back.", r.toInfo.Alias)
-	ready.Set = view.setOf(moved, topics)
-	r.takesAll = !slices.ContainsFunc(without(slices.Collect(maps.Keys(view.topicsOf)), moved), isFree)
+	found.notef("If producers write to other topics on %q, add each with --topic on the way back.", r.toInfo.Alias)
+	found.Set = view.setOf(moved, topics)
+	found.takesAll = !slices.ContainsFunc(without(slices.Collect(maps.Keys(view.topicsOf)), moved), isFree)
 	return onTarget, nil
 }
 
@@ -180,19 +180,19 @@ func planOfEarlierFailover(now *plan.Plan, ends map[string][]int64) *plan.Plan {
 }
 
 // newEarlierFailover dates every step with the present, since the real times are unknown.
-func (r *runner) newEarlierFailover(ready *Readiness, started time.Time, ends map[string][]int64, onTarget map[string]apply.LiveGroup) *history.Move {
-	m := r.newMove(ready, started)
+func (r *runner) newEarlierFailover(found *checkResult, started time.Time, ends map[string][]int64, onTarget map[string]apply.LiveGroup) *history.Move {
+	m := r.newMove(found, started)
 	m.From.Lost, m.IsRecordedLater = true, true
-	m.PlanDigest, m.Offsets = ready.plan.Digest, totalOffsets(ready.plan)
+	m.PlanDigest, m.Offsets = found.plan.Digest, totalOffsets(found.plan)
 	m.Runs = []history.Invocation{{Operator: r.Operator, Time: started, Tool: r.Planning.Tool}}
 	m.Times.Written, m.Times.Finished = m.Times.Checked, m.Times.Checked
 	for i := range m.Topics {
 		m.Topics[i].TargetEnds = ends[m.Topics[i].TargetTopic]
 	}
-	topics := topicsToRead(ready.plan)
-	for _, g := range ready.plan.Groups {
+	topics := topicsToRead(found.plan)
+	for _, g := range found.plan.Groups {
 		if moved := m.Group(g.Group); moved != nil {
-			moved.Topics, moved.Offsets = topics[g.Group], sumOffsets(ready.plan, g)
+			moved.Topics, moved.Offsets = topics[g.Group], sumOffsets(found.plan, g)
 			if hasRunOn(onTarget[g.Group]) {
 				moved.Joined, moved.Resumed = m.Times.Written, m.Times.Written
 			}

@@ -26,9 +26,9 @@ type failoverEnds struct {
 
 // findEndsAtFailover reads the ends of renamed topics, which only MirrorMaker 2 writes. Under the same name, the producers' records
 // follow, so it translates the source's log end offset: that stops before the first record which only the target has.
-func (r *runner) findEndsAtFailover(ctx context.Context, ready *Readiness) (ends failoverEnds, _ error) {
+func (r *runner) findEndsAtFailover(ctx context.Context, found *checkResult) (ends failoverEnds, _ error) {
 	var shared, renamed []string
-	for _, t := range topicMoves(ready.plan) {
+	for _, t := range topicMoves(found.plan) {
 		if t.Topic == t.TargetTopic {
 			shared = append(shared, t.Topic)
 		} else {
@@ -60,10 +60,10 @@ func (r *runner) findEndsAtFailover(ctx context.Context, ready *Readiness) (ends
 		}
 	}
 	if names := sorted.Set(topics[lowerBound]); len(names) > 0 {
-		ready.notef("In %s, records from before the failover may be replicated back, as duplicates.", flow.JoinTruncated(names, 5))
+		found.notef("In %s, records from before the failover may be replicated back, as duplicates.", flow.JoinTruncated(names, 5))
 	}
 	if names := sorted.Set(topics[assumedEnd]); len(names) > 0 {
-		ready.notef("In %s, not all records could be compared. If MirrorMaker 2 has replicated there since the producers started on %q, "+
+		found.notef("In %s, not all records could be compared. If MirrorMaker 2 has replicated there since the producers started on %q, "+
 			"some of their records may not be replicated back.", flow.JoinTruncated(names, 5), r.toInfo.Alias)
 	}
 	return ends, nil

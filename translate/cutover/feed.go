@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -40,15 +41,19 @@ type feedChange struct {
 	copies []string
 	// successors are the topics that producers write on the source, and that the target has under the earlier flow's prefix.
 	successors []string
+
+	starts feedStarts
+	// mayEarlierDeliver is set if the earlier flow may still add records to the topics that the new one takes over.
+	mayEarlierDeliver bool
 }
 
-// checkFeed returns an obstacle if the flow has yet to take over topics that a third cluster has fed to the target.
-func (r *route) checkFeed(ctx context.Context, ready *Readiness) ([]Obstacle, error) {
+// readFeedChange returns nil unless the flow has yet to take over topics that a third cluster has fed to the target.
+func (r *route) readFeedChange(ctx context.Context, known *saved.Inventory) (*feedChange, error) {
 	change, err := r.findFeedChange(ctx)
 	if change == nil {
 		return nil, err
 	}
-	change.findTopics(r.isNeededOnSource(ready))
+	change.findTopics(r.isNeededOnSource(known))
 	if len(change.copies)+len(change.successors) == 0 {
 		return nil, nil
 	}
@@ -63,7 +68,8 @@ func (r *route) checkFeed(ctx context.Context, ready *Readiness) ([]Obstacle, er
 	if len(change.Topics.Missing) == 0 {
 		return nil, nil
 	}
-	return []Obstacle{r.feedObstacle(change, starts)}, nil
+	change.starts, change.mayEarlierDeliver = starts, r.mayEarlierDeliver(change)
+	return change, nil
 }
 
 // findFeedChange returns nil unless a third cluster has fed the target, and is linked to the source.
@@ -136,8 +142,8 @@ func (c *feedChange) findEarlierSource(model *flow.Model, id mm2.FlowID) string 
 }
 
 // isNeededOnSource returns a test of whether a group consumes a topic on the source, or a move has brought its producers there.
-func (r *route) isNeededOnSource(ready *Readiness) func(topic string) bool {
-	needed := slices.Concat(slices.Collect(maps.Values(ready.inventory.Consumed))...)
+func (r *route) isNeededOnSource(known *saved.Inventory) func(topic string) bool {
+	needed := slices.Concat(slices.Collect(maps.Values(known.Consumed))...)
 	for _, move := range history.CurrentMoves(r.Store, r.waves) {
 		if move.To.Alias == r.fromInfo.Alias {
 			needed = append(needed, move.ProducedTopics...)

@@ -10,8 +10,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
-// feedObstacle says what the new flow would do if it were merely enabled, and has the fix that starts it.
-func (r *route) feedObstacle(c *feedChange, starts feedStarts) Obstacle {
+// feedObstacle says what the new flow would do if it were merely enabled, and has the fix that starts it. c is nil if no feed changes.
+func (r *route) feedObstacle(c *feedChange) []Obstacle {
+	if c == nil {
+		return nil
+	}
 	id, topics := r.direction(), c.Topics.Missing
 	o := Obstacle{
 		ID:           codes.TopicNotReplicated.String(),
@@ -19,12 +22,12 @@ func (r *route) feedObstacle(c *feedChange, starts feedStarts) Obstacle {
 		Topics:       topics,
 		Cause:        fmt.Sprintf("%q has had these topics from %s", id.Target, c.earlierID()),
 		IsAcceptable: c.running != nil,
-		setsUpFeed:   true,
+		SetsUpFeed:   true,
 	}
 	var present int64
 	for _, topic := range topics {
 		if _, startsLate := c.Topics.StartOffsets[kafka.TopicPartition{Topic: topic}]; startsLate {
-			present += starts[topic].present
+			present += c.starts[topic].present
 		}
 	}
 	if present > 0 {
@@ -34,7 +37,7 @@ func (r *route) feedObstacle(c *feedChange, starts feedStarts) Obstacle {
 			finding.CountWithNoun(int(present), "record"))
 	}
 	switch f := r.forwardFlow(); {
-	case r.mayEarlierDeliver(c):
+	case c.mayEarlierDeliver:
 		o.Fix = c.HandOverFix()
 		o.Fix.Reminders = append(o.Fix.Reminders, "Run this command again. It then finds the start offsets, and shows the rest.")
 	case f != nil && f.RunsOnConnect() && c.running == nil:
@@ -42,10 +45,10 @@ func (r *route) feedObstacle(c *feedChange, starts feedStarts) Obstacle {
 			"creates the flow with start offsets.", id)
 	default:
 		o.Fix = c.Fix()
-		o.Fix.Text += describeStarts(starts, topics, id.Target)
+		o.Fix.Text += describeStarts(c.starts, topics, id.Target)
 		o.Fix.Reminders = append(o.Fix.Reminders, r.feedReminders(c)...)
 	}
-	return o
+	return []Obstacle{o}
 }
 
 // describeStarts returns sentences to append if a start offset is not proved to be exact, or else "".

@@ -101,7 +101,7 @@ func TestMoveYieldsToAWaveThatTookItsGroupDuringTheCheck(t *testing.T) {
 	r := runnerOf(waveOf("w", pending, "billing"))
 	r.Store.Dir, r.Session, r.Planning.Ledgers = t.TempDir(), &session.Session{}, &fetch.Ledgers{}
 	must(t, r.Store.Save(waveOf("faster", pending, "billing")))
-	err := r.storeNewMove(t.Context(), r.wave.LastMove(), &Readiness{plan: &plan.Plan{}})
+	err := r.storeNewMove(t.Context(), r.wave.LastMove(), &checkResult{plan: &plan.Plan{}})
 	if !isRefusal(err) || !r.wave.LastMove().IsGivenUp() {
 		t.Error(err)
 	}
@@ -243,7 +243,7 @@ func TestLoweredOffsetIsNotAlwaysWrittenAgain(t *testing.T) {
 			Group:      "billing",
 			Partitions: []apply.PartitionVerification{partition},
 		}}}
-		if r.rewriteLowered(t.Context(), &plan.Plan{}, v, nil) {
+		if r.rewriteLowered(t.Context(), &plan.Plan{}, verification{Verification: v}, nil) {
 			t.Error(name)
 		}
 	}

@@ -66,19 +66,19 @@ func (r *route) diagnoseLoops(ctx context.Context) (*finding.Report, error) {
 	return report, nil
 }
 
-// addLoops checks for replication loops, and adds a task for the operator to s.Tasks for each. A loop that can be
-// neither proved nor ruled out is added to s.ReadErrors, which makes the status unknown.
-func (s *Status) addLoops(ctx context.Context, r *route) {
+// addLoops checks for replication loops, and adds a task for the operator to status.Tasks for each. A loop that can be
+// neither proved nor ruled out is added to status.ReadErrors, which makes the status unknown.
+func (r *route) addLoops(ctx context.Context, status *Status) {
 	report, err := r.diagnoseLoops(ctx)
 	if err != nil {
-		s.ReadErrors = append(s.ReadErrors, "a loop cannot be ruled out: "+err.Error())
+		status.ReadErrors = append(status.ReadErrors, "a loop cannot be ruled out: "+err.Error())
 		return
 	}
 
 	own := r.forwardFlow()
 	dependsOnTransforms := own != nil && loops.KeepsNamesBothWays(own) && loops.HasTransforms(own)
 	if dependsOnTransforms && r.mayLoop() {
-		s.Notes = append(s.Notes, "A loop was not checked: topics keep their names, "+
+		status.Notes = append(status.Notes, "A loop was not checked: topics keep their names, "+
 			"and the effect of the transforms is unknown.")
 	}
 
@@ -99,16 +99,16 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 				t.From = loop.Halted.Source
 				t.To = loop.Halted.Target
 			}
-			s.Tasks = append(s.Tasks, t)
+			status.Tasks = append(status.Tasks, t)
 		case finding.Warning:
-			s.ReadErrors = append(s.ReadErrors, "a loop cannot be ruled out: "+f.Cause+". "+fix.Text)
+			status.ReadErrors = append(status.ReadErrors, "a loop cannot be ruled out: "+f.Cause+". "+fix.Text)
 		}
 	}
 }
 
-// loopObstacles returns obstacles (reasons not to move yet) for topics that are, or may be, replicated in a loop
+// checkLoops returns obstacles (reasons not to move yet) for topics that are, or may be, replicated in a loop
 // between the two clusters.
-func (r *route) loopObstacles(ctx context.Context) ([]Obstacle, error) {
+func (r *route) checkLoops(ctx context.Context) ([]Obstacle, error) {
 	report, err := r.diagnoseLoops(ctx)
 	if err != nil {
 		return nil, err

@@ -37,51 +37,54 @@ func (r *route) savedInventory() *saved.Inventory {
 	return r.State.Inventory
 }
 
-// recallInventory reconstructs the groups and topics of a lost source from the state file, and completes them from the
-// checkpoints and the target's topics, which may be newer. Of the source's groups, it includes only those whose offsets
-// are known, and sets ready.plan to a plan for all of them.
-func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourceView, err error) {
-	s := r.Session.Fork()
-	defer s.Close()
+// readPlanOfAllGroups plans a failover of every group whose offsets are known, since only that shows what a lost source had. It
+// sets r.sourceTopics to what the state file has.
+func (r *route) readPlanOfAllGroups(ctx context.Context) (*plan.Plan, error) {
+	fork := r.Session.Fork()
+	defer fork.Close()
 	allGroups := planner.Selection{Move: r.moveOf(r.history.GroupsOn(r.fromInfo.Alias))}
-	ready.plan, err = r.planWith(ctx, s, allGroups, forCheck)
+	p, err := r.planWith(ctx, fork, allGroups, forCheck)
 	if err != nil {
 		return nil, err
 	}
-
 	// Without a state file, only the plan that brought the groups says what they read on the target.
-	for _, unread := range r.history.PlanErrors() {
-		if r.State == nil {
-			return nil, unread
-		}
-		ready.note(unread.Error())
+	if unread := r.history.PlanErrors(); len(unread) > 0 && r.State == nil {
+		return nil, unread[0]
 	}
+	r.sourceTopics = cmp.Or(r.savedInventory(), &saved.Inventory{}).Consumed
+	return p, nil
+}
+
+// recallInventory reconstructs the groups and topics of a lost source from the state file, and completes them from the
+// plan of all groups and the target's topics, which may be newer. It includes only groups whose offsets are known.
+func (r *route) recallInventory(all *plan.Plan) *sourceView {
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
 	topics, consumed := slices.Concat(known.Topics, r.replicatedTopics()), map[string][]string{}
-	for g, row := range ready.plan.Rows() {
+	for g, row := range all.Rows() {
 		consumed[g.Group] = append(consumed[g.Group], row.Topic)
 		topics = append(topics, row.Topic)
 	}
-
 	for id := range consumed {
 		consumed[id] = sorted.Set(append(consumed[id], known.Consumed[id]...))
 	}
-	r.sourceTopics = known.Consumed
 	known.Topics, known.Consumed = sorted.Set(topics), consumed
 	view := newSourceView(r.fromInfo.Alias+" that the state file or the checkpoints record", &known)
 	r.addSurvivors(view)
+	return view
+}
 
-	// Only the plan for all groups names those that it lacks.
-	for _, c := range ready.plan.Caveats {
+// unknownSourceNotes say what a failover cannot know of its source. Only the plan of all groups names those that it lacks.
+func (r *route) unknownSourceNotes(all *plan.Plan, unsetGroups plan.Shortfalls) []string {
+	notes := lists.Map(r.history.PlanErrors(), error.Error)
+	for _, c := range all.Caveats {
 		if c.Kind == plan.CaveatUnknownGroups || c.Kind == plan.CaveatExcludedTopics {
-			ready.note(c.Text())
+			notes = append(notes, c.Text())
 		}
 	}
-	r.unsetGroups = lists.Filter(ready.plan.UnsetGroups, func(s plan.Shortfall) bool { return r.wouldFailOver(s.Group) })
-	if unset := r.unsetGroups.Open(); len(unset) > 0 {
-		ready.note(unset.Cause(r.direction()) + ". " + unset.IgnoreAdvice(r.direction()))
+	if unset := unsetGroups.Open(); len(unset) > 0 {
+		notes = append(notes, unset.Cause(r.direction())+". "+unset.IgnoreAdvice(r.direction()))
 	}
-	return view, nil
+	return notes
 }
 
 // wouldFailOver reports whether the wave would take a group if its offsets were known. A drill moves no production.
@@ -103,67 +106,76 @@ func (r *route) replicatedTopics() []string {
 	return nil
 }
 
-// addUnconsumedTopics adds the replicated topics that no group uses to ready.Topics, in a failover of all groups. Their
-// producers have lost their cluster too, and a failback replicates only the topics that have moved. If the failover
-// selects groups or topics, or no state file lists the source's topics, it only adds a note.
-func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
+// unconsumedTopics returns the replicated topics that no group uses, and whether the failover takes them. Their producers have
+// lost their cluster too, and a failback replicates only the topics that have moved. A failover leaves them if it selects
+// groups or topics, or no state file lists the source's topics.
+func (r *route) unconsumedTopics(view *sourceView, selected []string) (unused []string, areTaken bool) {
 	if r.pair.isTwoWay { // producers may run on either cluster
-		return
+		return nil, false
 	}
-
-	unused := without(r.replicatedTopics(), view.usedTopics(ready.Topics))
+	unused = without(r.replicatedTopics(), view.usedTopics(selected))
 	unused = filter(unused, func(topic string) bool { return r.history.ProducersOf(topic).Cluster != r.toInfo.Alias })
-	known := r.savedInventory()
+	known, sel := r.savedInventory(), r.wave.Selection
 	if known != nil { // any other topic may be the target's own
 		unused = intersect(unused, known.Topics)
 	}
-
-	switch sel := r.wave.Selection; {
-	case len(unused) == 0:
-	case known != nil && len(sel.Groups)+len(sel.Topics) == 0:
-		ready.Topics = sorted.Set(append(ready.Topics, unused...))
-	default:
-		ready.notef("No known group consumes %s. If producers write there on %q, add each with --topic, "+
-			"now or on the way back. Otherwise their records stay behind.",
-			flow.JoinTruncated(sorted.Set(unused), 5), r.toInfo.Alias)
-	}
+	return unused, known != nil && len(sel.Groups)+len(sel.Topics) == 0
 }
 
-// checkFailover sets ready.plan by translating the groups' offsets without the source, and returns the obstacles
-// (reasons not to move yet). Replication has ended, and so is not checked.
-func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourceView) (_ []Obstacle, err error) {
-	r.addUnconsumedTopics(ready, view)
-	ready.plan, err = r.plan(ctx, ready.Set, forCheck)
+// unconsumedTopicsNote is for the replicated topics that a failover leaves out, since no group uses them.
+func (r *route) unconsumedTopicsNote(topics []string) string {
+	return fmt.Sprintf("No known group consumes %s. If producers write there on %q, add each with --topic, "+
+		"now or on the way back. Otherwise their records stay behind.", flow.JoinTruncated(sorted.Set(topics), 5), r.toInfo.Alias)
+}
+
+// checkFailover sets found.plan by translating the groups' offsets without the source, and returns the obstacles. Replication
+// has ended, and so is not checked.
+func (r *route) checkFailover(ctx context.Context, found *checkResult, view *sourceView) (_ []Obstacle, err error) {
+	switch unused, areTaken := r.unconsumedTopics(view, found.Topics); {
+	case len(unused) == 0:
+	case areTaken:
+		found.Topics = sorted.Set(append(found.Topics, unused...))
+	default:
+		found.note(r.unconsumedTopicsNote(unused))
+	}
+	found.plan, err = r.plan(ctx, found.Set, forCheck)
 	if err != nil {
 		return nil, err
 	}
-	obstacles := r.addPlan(ctx, ready)
 
-	f := r.forwardFlow()
+	obstacles := r.addPlan(ctx, found)
 	if r.savedInventory() == nil {
-		ready.note("No state file says what the groups write, or which ACLs they need. " +
-			"Add each output topic with --topic.")
+		found.note(noInventoryNote)
 	}
-	if r.Drill != NoDrill {
+	switch {
+	case r.Drill != NoDrill:
 		return obstacles, nil
-	}
-	if !r.IsRehearsal {
-		for _, note := range resumingFlowNotes(f) {
-			ready.noteAs(NoteResumingFlow, note)
-		}
+	case !r.IsRehearsal:
+		found.noteAs(NoteResumingFlow, resumingFlowNotes(r.forwardFlow())...)
 		return obstacles, nil
 	}
 
+	obstacles = append(obstacles, r.standInObstacle()...)
+	kind, notes := r.standInNotes()
+	found.noteAs(kind, notes...)
 	// In a dry run the source may be alive, so the obstacle that asks for MirrorMaker 2 to be stopped becomes a note.
-	obstacles = append(obstacles, r.StandIn.report(ready)...)
-	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
-	if slices.ContainsFunc(obstacles, isOverwrite) || history.MaySyncOffsets(f) {
-		ready.noteAs(NoteRehearsal, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
-			"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
-			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
+	if slices.ContainsFunc(obstacles, isOverwrite) || history.MaySyncOffsets(r.forwardFlow()) {
+		found.noteAs(NoteRehearsal, r.stopFlowLaterNote())
 	}
 	return slices.DeleteFunc(obstacles, isOverwrite), nil
 }
+
+const noInventoryNote = "No state file says what the groups write, or which ACLs they need. Add each output topic with --topic."
+
+// stopFlowLaterNote tells a dry run what the real failover may ask for.
+func (r *route) stopFlowLaterNote() string {
+	return fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
+		"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
+		"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten)
+}
+
+// isOverwrite reports whether the obstacle is that MirrorMaker 2 would overwrite the new offsets.
+func isOverwrite(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
 
 // resumingFlowNotes returns a warning that f, the flow from the lost cluster, will resume when that cluster is back. A
 // Connect worker keeps its connectors in its config topic, and starts them by itself. It returns nil if f is nil, does

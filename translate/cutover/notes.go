@@ -5,25 +5,29 @@ import (
 	"slices"
 )
 
-// NoteKind marks a note that a screen can leave out where it would change no decision. Most notes have none.
+// NoteKind marks a note that a screen can leave out where it would change no decision. Most notes are plain.
 type NoteKind int
 
 const (
-	NoteStateAge     NoteKind = iota + 1 // Offsets.SavedAt has the same fact
-	NoteRehearsal                        // it describes the real failover, and matters once no obstacle is left
-	NoteResumingFlow                     // it asks for an action, and is soon out of date
+	NotePlain        NoteKind = iota
+	NoteStateAge              // Offsets.SavedAt has the same fact
+	NoteRehearsal             // it describes the real failover, and matters once no obstacle is left
+	NoteResumingFlow          // it asks for an action, and is soon out of date
 )
 
 func (r *Readiness) note(notes ...string) { r.Notes = append(r.Notes, notes...) }
 
 func (r *Readiness) notef(format string, args ...any) { r.note(fmt.Sprintf(format, args...)) }
 
-func (r *Readiness) noteAs(kind NoteKind, note string) {
+// noteAs appends notes that a screen can leave out by their kind.
+func (r *Readiness) noteAs(kind NoteKind, notes ...string) {
 	if r.noteKinds == nil {
 		r.noteKinds = map[string]NoteKind{}
 	}
-	r.noteKinds[note] = kind
-	r.note(note)
+	for _, note := range notes {
+		r.noteKinds[note] = kind
+	}
+	r.note(notes...)
 }
 
 // NotesExcept returns the notes that have none of the given kinds.

@@ -112,7 +112,16 @@ func (r *runner) reportCurrentWaits(ctx context.Context) error {
 	}
 	_, err = r.observe(ctx, log)
 	if err == nil {
-		r.report(Event{Kind: EventWaiting, Waits: log.waits()})
+		r.report(Event{Kind: EventWaiting, Waits: r.waitsOf(log)})
 	}
 	return err
+}
+
+// waitsOf returns what the applications must still do. It marks consumers on the target that all belong to a drill.
+func (r *route) waitsOf(log *activityLog) []Wait {
+	waits := log.waits()
+	for i, w := range waits {
+		waits[i].IsForTest = w.Kind == WaitTargetConsumers && len(filter(w.Names, r.history.IsInDrill)) == len(w.Names)
+	}
+	return waits
 }

@@ -2,7 +2,6 @@ package cutover
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 
@@ -38,9 +37,11 @@ type Obstacle struct {
 	// FixOffersAccept is set if the fix says when to use --accept.
 	FixOffersAccept bool `json:"-"`
 
-	flowToCreate    *NewFlow // a flow that Fix deploys outside the input
-	needsReturnFlow bool
-	setsUpFeed      bool
+	// FlowToCreate is a flow that Fix deploys outside the input.
+	FlowToCreate *NewFlow `json:"-"`
+	// NeedsReturnFlow is set if Fix sets up the flow of a failback, and SetsUpFeed if it lets a flow take the place of another.
+	NeedsReturnFlow bool `json:"-"`
+	SetsUpFeed      bool `json:"-"`
 }
 
 // Record converts the obstacle to the form that is stored in the wave's history file.
@@ -112,14 +113,14 @@ func overwrittenGroups(p *plan.Plan) (groups []string) {
 
 // withOverwriteFix replaces, in place, the fix of each obstacle MM2D-710 (MirrorMaker 2 would overwrite the new
 // offsets). In a planned move, replication must go on, so the fix adds the groups to groups.exclude. In a failover, the
-// fix stops the flow, because MirrorMaker 2 cannot apply a new setting without its source.
-func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Obstacle {
+// fix stops the flow, because MirrorMaker 2 cannot apply a new setting without its source. f is that flow, or nil.
+func (r *route) withOverwriteFix(obstacles []Obstacle, f *flow.Flow) []Obstacle {
 	for i := range obstacles {
 		o := &obstacles[i]
-		if o.ID != codes.WillBeOverwritten.String() {
+		if !isOverwrite(*o) {
 			continue
 		}
-		switch f := r.readFlows(ctx)[r.fromInfo.Alias]; {
+		switch {
 		case f == nil:
 			o.FixOffersAccept = true
 			text := fmt.Sprintf("Stop the group offset sync of %s, then accept this obstacle with --accept.", r.direction())
@@ -148,13 +149,13 @@ func splitAccepted(all []Obstacle, ids []string) (remaining, accepted []Obstacle
 			remaining = append(remaining, o)
 		}
 	}
-	slices.SortStableFunc(remaining, func(a, b Obstacle) int { return cmp.Compare(a.rank(), b.rank()) })
+	slices.SortStableFunc(remaining, func(a, b Obstacle) int { return cmp.Compare(rank(a), rank(b)) })
 	return remaining, accepted
 }
 
 // rank returns the obstacle's sort key. Proven obstacles sort before unknown ones, and within each kind, those that
 // concern only a failover come last.
-func (o Obstacle) rank() int {
+func rank(o Obstacle) int {
 	switch {
 	case o.IsUnknown && o.IsFailoverOnly:
 		return 3

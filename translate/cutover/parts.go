@@ -2,12 +2,13 @@ package cutover
 
 import (
 	"cmp"
-	"context"
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/topology"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -18,37 +19,34 @@ import (
 // One group ID may run in several regions. Each region's part moves by itself (see planner.Part), and MirrorMaker 2 syncs the
 // offsets of all parts into one group on their common target. This file tells the moving part from the others.
 
-// narrowToMovingParts leaves each selected group with the topics that its moving part reads, in the view and in
-// r.sourceTopics. It removes the third clusters' topics that none of them reads from ready.Topics.
-func (r *route) narrowToMovingParts(ctx context.Context, ready *Readiness, view *sourceView) error {
-	ids := filter(ready.Groups, func(id string) bool {
+// groupsWithOtherParts returns those of the groups whose offsets on the source may include those of another part.
+func (r *route) groupsWithOtherParts(groups []string, view *sourceView) []string {
+	return filter(groups, func(id string) bool {
 		return slices.ContainsFunc(view.topicsOf[id], func(topic string) bool { return r.mayBeOfOtherPart(id, topic) })
 	})
-	var live map[string]apply.LiveGroup
-	if len(ids) > 0 && !r.isSourceLost() {
-		var err error
-		if live, err = r.from.groups(ctx, ids); err != nil {
-			return err
+}
+
+// narrowToMovingParts leaves each of the divided groups with the topics that its moving part reads, in the view and in the
+// source topics by group that it returns. It also returns the topics of the set, without the third clusters' topics that no
+// moving part reads. live has the divided groups as the source has them now.
+func (r *route) narrowToMovingParts(
+	set history.Set, view *sourceView, divided []string, live map[string]apply.LiveGroup,
+) (topics []string, byGroup map[string][]string) {
+	before, byGroup := view.setOf(set.Groups, nil).Topics, map[string][]string{}
+	maps.Copy(byGroup, r.sourceTopics)
+	for _, id := range divided {
+		own := filter(view.topicsOf[id], func(topic string) bool { return r.isReadByMovingPart(id, topic, live[id]) })
+		if own = r.withOneNameEach(own); len(own) > 0 {
+			view.topicsOf[id], byGroup[id] = own, without(own, sorted.Set(view.changelogsOf(id)))
 		}
 	}
 
-	before, narrowed := view.setOf(ready.Groups, nil).Topics, map[string][]string{}
-	maps.Copy(narrowed, r.sourceTopics)
-	for _, id := range ids {
-		topics := filter(view.topicsOf[id], func(topic string) bool { return r.isReadByMovingPart(id, topic, live[id]) })
-		if topics = r.withOneNameEach(topics); len(topics) > 0 {
-			view.topicsOf[id], narrowed[id] = topics, without(topics, sorted.Set(view.changelogsOf(id)))
-		}
-	}
-	r.sourceTopics = narrowed
-
-	used := view.setOf(ready.Groups, r.outputs).Topics
-	ready.Topics = filter(ready.Topics, func(topic string) bool {
+	used := view.setOf(set.Groups, r.outputs).Topics
+	topics = filter(set.Topics, func(topic string) bool {
 		isOfOthers := sorted.Contains(before, topic) || r.previous != nil && r.isOfThirdCluster(topic)
 		return sorted.Contains(used, topic) || !isOfOthers
 	})
-	r.noteStayingParts(ready)
-	return nil
+	return topics, byGroup
 }
 
 // recallChainedTopics adds the groups that have come to a lost source from third clusters, with their topics. The flow to the
@@ -191,13 +189,12 @@ func (r *route) hasBroughtProducersOf(topic string) bool {
 	})
 }
 
-// noteStayingParts tells the operator of a way back what must go on running on the source.
-func (r *route) noteStayingParts(ready *Readiness) {
-	ready.Staying = r.stayingSubscriptions(ready.Groups)
-	for _, s := range ready.Staying {
-		ready.notef("Consumers of %s also read %s on %q, for other clusters than %q. They too must stop for the move, "+
-			"and then go on there.", flow.JoinTruncated(s.Groups, 5), flow.JoinTruncated(s.Topics, 5), r.fromInfo.Alias, r.toInfo.Alias)
-	}
+// stayingPartsNotes tell the operator of a way back what must go on running on the source.
+func (r *route) stayingPartsNotes(staying []Subscription) []string {
+	return lists.Map(staying, func(part Subscription) string {
+		return fmt.Sprintf("Consumers of %s also read %s on %q, for other clusters than %q. They too must stop for the move, "+
+			"and then go on there.", flow.JoinTruncated(part.Groups, 5), flow.JoinTruncated(part.Topics, 5), r.fromInfo.Alias, r.toInfo.Alias)
+	})
 }
 
 // rememberKeptTopics keeps what a plan has seen of the other parts on the target, for the plans after they have stopped.

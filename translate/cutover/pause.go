@@ -110,9 +110,9 @@ func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, 
 		// Report nothing yet. Producers are to be stopped first, and it takes two observations to see them.
 		case isFirst:
 		case candidate == nil:
-			waits = log.waits()
+			waits = r.waitsOf(log)
 		case candidate.lag.Records > 0:
-			waits = append(log.waits(), candidate.lag)
+			waits = append(r.waitsOf(log), candidate.lag)
 		default:
 			waits = []Wait{{Kind: WaitQuiet}}
 			pause = max(0, min(pause, candidate.started.Add(r.Quiet).Sub(r.Now())))
@@ -156,36 +156,45 @@ func (r *runner) setAwaitedLag(candidate *candidatePlan) {
 	}
 }
 
-// checkFinalPlan returns an error if the plan that is about to be applied has obstacles (reasons not to move) that the
-// operator has not accepted. They may have arisen since the readiness check. o is the latest observation of the
-// clusters.
+// checkFinalPlan returns an error if the plan that is about to be applied has obstacles that the operator has not accepted. They
+// may have arisen since the readiness check. o is the latest observation of the clusters.
 func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observation) error {
-	obstacles, notes := r.obstaclesOfPlan(ctx, p)
-	if r.move.UsesReturnFlow && !r.isAccepted(AcceptLag) {
-		obstacles = explainByReturnLag(obstacles, p)
+	obstacles, notes, err := r.obstaclesOfFinalPlan(ctx, r.move, p, o.from)
+	if err != nil {
+		return err
 	}
-
-	if !r.isSourceLost() {
-		lost, err := r.lostOffsets(p)
-		if err != nil {
-			return err
-		}
-
-		// Each consumed topic must be replicated, unless an accepted or unavoidable obstacle already names it.
-		var consumed []string
-		for _, g := range o.from.groups {
-			consumed = append(consumed, g.CommittedTopics()...)
-		}
-		for _, known := range slices.Concat(r.move.Accepted, r.move.Unavoidable) {
-			consumed = without(consumed, known.Topics)
-		}
-
-		outgoing := maps.Clone(o.from.ends)
-		maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })
-		unreplicated := unreplicatedTopicsObstacle(r.withoutIgnoredTopics(sorted.Set(consumed), r.move.GroupIDs()), p, obstacles)
-		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost, unreplicated)
-	}
-
 	r.move.AddNotes(notes...)
 	return r.stopOnObstacles(obstacles, notes)
+}
+
+// obstaclesOfFinalPlan returns the obstacles and notes of a plan that was made for the move m while its applications were stopped.
+// source is the latest observation of that cluster.
+func (r *route) obstaclesOfFinalPlan(
+	ctx context.Context, m *history.Move, p *plan.Plan, source clusterActivity,
+) (obstacles []Obstacle, notes []string, _ error) {
+	obstacles, notes = r.obstaclesOfPlan(p, r.readPlanFacts(ctx, p))
+	if m.UsesReturnFlow && !r.isAccepted(AcceptLag) {
+		obstacles = explainByReturnLag(obstacles, p)
+	}
+	if r.isSourceLost() {
+		return obstacles, notes, nil
+	}
+	lost, err := r.lostOffsets(p)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	// Each consumed topic must be replicated, unless an accepted or unavoidable obstacle already names it.
+	var consumed []string
+	for _, g := range source.groups {
+		consumed = append(consumed, g.CommittedTopics()...)
+	}
+	for _, known := range slices.Concat(m.Accepted, m.Unavoidable) {
+		consumed = without(consumed, known.Topics)
+	}
+	unreplicated := unreplicatedTopicsObstacle(r.withoutIgnoredTopics(sorted.Set(consumed), m.GroupIDs()), p, obstacles)
+
+	outgoing := maps.Clone(source.ends)
+	maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })
+	return slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost, unreplicated), notes, nil
 }

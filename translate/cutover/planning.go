@@ -2,14 +2,19 @@ package cutover
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -136,33 +141,77 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 	return p, nil
 }
 
-// addPlan copies the notes, offset totals, subscriptions and last known lag of ready.plan into ready, and returns the
+// addPlan copies the notes, offset totals, subscriptions and last known lag of found.plan into the report, and returns the
 // plan's obstacles.
-func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
-	obstacles, notes := r.obstaclesOfPlan(ctx, ready.plan)
-	ready.note(notes...)
-	// Only the readiness check notes the age. Its text changes every second, so a move would keep it once for each plan.
-	switch age, isFromFile := findCaveat(ready.plan, plan.CaveatStateAge), r.withSource == nil; {
-	case age == nil, !isFromFile:
-	case age.HasStateGaps:
-		ready.note(age.Text())
-	default:
-		ready.noteAs(NoteStateAge, age.Text())
-	}
-	ready.Offsets = totalOffsets(ready.plan)
-	ready.LastLag = lastKnownLag(ready.plan)
-	hasOtherParts := findCaveat(ready.plan, plan.CaveatKeptTopics) != nil || len(ready.Staying) > 0
-	if topics := topicsToRead(ready.plan); hasOtherParts || history.RenamesTopics(topicMoves(ready.plan)) {
-		ready.Subscriptions = subscriptionsOf(ready.Groups, func(id string) []string { return topics[id] })
+func (r *route) addPlan(ctx context.Context, found *checkResult) []Obstacle {
+	p := found.plan
+	obstacles, notes := r.obstaclesOfPlan(p, r.readPlanFacts(ctx, p))
+	found.note(notes...)
+	kind, age := r.stateAgeNotes(p)
+	found.noteAs(kind, age...)
+
+	found.Offsets = totalOffsets(p)
+	found.LastLag = lastKnownLag(p)
+	hasOtherParts := findCaveat(p, plan.CaveatKeptTopics) != nil || len(found.Staying) > 0
+	if topics := topicsToRead(p); hasOtherParts || history.RenamesTopics(topicMoves(p)) {
+		found.Subscriptions = subscriptionsOf(found.Groups, func(id string) []string { return topics[id] })
 	}
 	return obstacles
 }
 
+// stateAgeNotes say how old the state file is from which a plan was made. They are only for the readiness check: their text
+// changes every second, so a move would keep it once for each plan.
+func (r *route) stateAgeNotes(p *plan.Plan) (NoteKind, []string) {
+	age, isFromFile := findCaveat(p, plan.CaveatStateAge), r.withSource == nil
+	switch {
+	case age == nil, !isFromFile:
+		return NotePlain, nil
+	case age.HasStateGaps:
+		return NotePlain, []string{age.Text()}
+	}
+	return NoteStateAge, []string{age.Text()}
+}
+
+// planFacts is what must be known beside a plan to judge it, and to say how to remove its obstacles.
+type planFacts struct {
+	// syncingFlow is the flow from the source as it is now. It is read only if it may overwrite the plan's offsets.
+	syncingFlow *flow.Flow
+	// absentTopics are those of the plan that no group in it consumes, and that their producers would not find on the target.
+	absentTopics    []string
+	createsOnDemand bool // the target's brokers create topics; read only if there are absentTopics
+	// target says how a command reaches the target, and settings has "key=value" by replicated topic. Both are read only if
+	// topics must be created.
+	target   snapshot.Cluster
+	settings map[string][]string
+}
+
+// readPlanFacts reads only what the plan gives a reason for, since the applications may be stopped.
+func (r *route) readPlanFacts(ctx context.Context, p *plan.Plan) (facts planFacts) {
+	if slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Code == codes.WillBeOverwritten }) {
+		facts.syncingFlow = r.readFlows(ctx)[r.fromInfo.Alias]
+	}
+	facts.absentTopics = r.to.absentTopics(ctx, r.unconsumedProducerTopics(p))
+	if len(facts.absentTopics) > 0 {
+		r.explain(ctx, "the broker settings", func(ctx context.Context) { facts.createsOnDemand = r.to.createsTopicsOnDemand(ctx) })
+	}
+
+	consumed, unconsumed := r.topicsToCreate(p, facts)
+	if topics := sorted.Set(slices.Concat(consumed, unconsumed)); len(topics) > 0 {
+		remote, _ := replicasOf(p, topics)
+		r.explain(ctx, "the topic settings", func(ctx context.Context) {
+			facts.settings = r.to.copiedSettingsOf(ctx, slices.Collect(maps.Values(remote)))
+		})
+		facts.target = r.Session.AccessTo(r.toInfo.Alias)
+	}
+	return facts
+}
+
 // obstaclesOfPlan returns the obstacles (reasons not to move yet) and notes that follow from a plan, including an
 // obstacle for the topics that producers will not find on the target.
-func (r *route) obstaclesOfPlan(ctx context.Context, p *plan.Plan) (obstacles []Obstacle, notes []string) {
+func (r *route) obstaclesOfPlan(p *plan.Plan, facts planFacts) (obstacles []Obstacle, notes []string) {
 	obstacles, notes = planObstacles(p)
-	return append(r.withOverwriteFix(ctx, obstacles), r.missingTopicsObstacle(ctx, p)...), append(notes, r.laterTopicsNotes(p)...)
+	obstacles = append(r.withOverwriteFix(obstacles, facts.syncingFlow), r.missingTopicsObstacle(p, facts)...)
+	return obstacles, append(notes, r.laterTopicsNotes(p)...)
 }
 
 // topicMoves returns the plan's topics that have a target topic.

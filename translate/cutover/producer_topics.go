@@ -52,9 +52,8 @@ func (r *route) laterTopicsNotes(p *plan.Plan) []string {
 // missingTopicsObstacle returns an obstacle (a reason not to move yet) for the topics that producers will not find on
 // the target. For example, MirrorMaker 2 creates "a.orders" there, but the producers will write to "orders". A broker
 // accepts no committed offset for a topic that does not exist.
-func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obstacle {
-	consumed, _ := r.missingConsumedTopics(p)
-	unconsumed := r.missingUnconsumedTopics(ctx, p)
+func (r *route) missingTopicsObstacle(p *plan.Plan, facts planFacts) []Obstacle {
+	consumed, unconsumed := r.topicsToCreate(p, facts)
 	topics := sorted.Set(slices.Concat(consumed, unconsumed))
 	if len(topics) == 0 {
 		return nil
@@ -67,7 +66,7 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 	if len(unconsumed) > 0 {
 		impacts = append(impacts, "A producer fails until its topic exists.")
 	}
-	commands := r.createTopicCommands(ctx, p, topics)
+	commands := createTopicCommands(p, facts, topics)
 	fix := textFix("Create these topics before you run the cutover.")
 	if slices.ContainsFunc(topics, r.hasGroupsAhead) {
 		fix.Text += " Then restart the groups that have moved earlier, so that they find the topics while those are empty."
@@ -86,32 +85,41 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 	}}
 }
 
-// missingUnconsumedTopics returns the plan's topics that no group in it consumes, and that their producers would not
-// find on the target. They need no offset, so it is enough if the brokers create them on demand, unless
-// groups that have moved earlier wait for them.
-func (r *route) missingUnconsumedTopics(ctx context.Context, p *plan.Plan) (missing []string) {
-	topics := r.unconsumedProducerTopics(p)
+// topicsToCreate returns the topics that the moving producers would not find on the target. Those that no group in the plan
+// consumes need no offset, so it is enough if the brokers create them on demand, unless groups that have moved earlier wait for them.
+func (r *route) topicsToCreate(p *plan.Plan, facts planFacts) (consumed, unconsumed []string) {
+	consumed, _ = r.missingConsumedTopics(p)
+	return consumed, filter(facts.absentTopics, func(topic string) bool { return !facts.createsOnDemand || r.hasGroupsAhead(topic) })
+}
+
+// absentTopics returns those of the topics that the cluster is known to lack.
+func (c *cluster) absentTopics(ctx context.Context, topics []string) (absent []string) {
 	if len(topics) == 0 {
 		return nil
 	}
-	metadata, err := r.to.client.Metadata(ctx, topics)
+	metadata, err := c.client.Metadata(ctx, topics)
 	if err != nil {
-		return nil // the move's next observation of the target reports that
+		return nil // the move's next observation of the cluster reports that
 	}
 	for _, t := range metadata.Topics {
 		if wire.ErrorCodeOf(t.Err) == kafka.UnknownTopicOrPartition {
-			missing = append(missing, t.Name)
+			absent = append(absent, t.Name)
 		}
 	}
-	if len(missing) == 0 {
-		return nil
+	return absent
+}
+
+// copiedSettingsOf returns, by topic, those of the copiedSettings that differ from the default, as "key=value".
+func (c *cluster) copiedSettingsOf(ctx context.Context, topics []string) map[string][]string {
+	settings := map[string][]string{}
+	for topic, described := range c.client.DescribeTopicConfigs(ctx, topics, copiedSettings...) {
+		for _, e := range described.Entries {
+			if e.Value != nil && !e.Default {
+				settings[topic] = append(settings[topic], e.Name+"="+*e.Value)
+			}
+		}
 	}
-	var createsOnDemand bool
-	r.explain(ctx, "the broker settings", func(ctx context.Context) { createsOnDemand = r.to.createsTopicsOnDemand(ctx) })
-	if createsOnDemand {
-		return filter(missing, r.hasGroupsAhead)
-	}
-	return missing
+	return settings
 }
 
 // hasGroupsAhead reports whether consumers of a topic have moved to the target before its producers.
@@ -145,10 +153,9 @@ func (c *cluster) createsTopicsOnDemand(ctx context.Context) bool {
 	})
 }
 
-// createTopicCommands returns the commands that create topics on the target. Each gets the partition count and the
-// copiedSettings of its replicated counterpart ("a.orders" for "orders"), which can be read even if the source is lost.
-func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []string) []string {
-	remote, partitions := map[string]string{}, map[string]int32{}
+// replicasOf returns, for each of the sorted source topics, its name on the target and its number of partitions.
+func replicasOf(p *plan.Plan, topics []string) (remote map[string]string, partitions map[string]int32) {
+	remote, partitions = map[string]string{}, map[string]int32{}
 	for _, e := range p.LogEnds {
 		if topic := e.From.Topic; sorted.Contains(topics, topic) {
 			remote[topic], partitions[topic] = e.To.Topic, max(partitions[topic], e.From.Partition+1)
@@ -160,22 +167,18 @@ func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []
 			partitions[row.Topic] = max(partitions[row.Topic], row.Partition+1)
 		}
 	}
+	return remote, partitions
+}
 
-	var settings map[string]wire.ConfigResult
-	r.explain(ctx, "the topic settings", func(ctx context.Context) {
-		settings = r.to.client.DescribeTopicConfigs(ctx, slices.Collect(maps.Values(remote)), copiedSettings...)
-	})
-	cluster := r.Session.AccessTo(r.toInfo.Alias)
-	target := flow.ClusterByAlias(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}, cluster.Alias)
-
-	var commands []string
+// createTopicCommands returns the commands that create topics on the target. Each gets the partition count and the
+// settings of its replicated counterpart ("a.orders" for "orders"), which can be read even if the source is lost.
+func createTopicCommands(p *plan.Plan, facts planFacts, topics []string) (commands []string) {
+	remote, partitions := replicasOf(p, topics)
+	target := flow.ClusterByAlias(&snapshot.Snapshot{Clusters: []snapshot.Cluster{facts.target}}, facts.target.Alias)
 	for _, topic := range topics {
-		args := fmt.Sprintf("--create --if-not-exists --topic %s --partitions %d",
-			finding.ShellQuote(topic), max(1, partitions[topic]))
-		for _, e := range settings[remote[topic]].Entries {
-			if e.Value != nil && !e.Default {
-				args += " --config " + finding.ShellQuote(e.Name+"="+*e.Value)
-			}
+		args := fmt.Sprintf("--create --if-not-exists --topic %s --partitions %d", finding.ShellQuote(topic), max(1, partitions[topic]))
+		for _, setting := range facts.settings[remote[topic]] {
+			args += " --config " + finding.ShellQuote(setting)
 		}
 		commands = append(commands, repair.TopicsCommand(repair.AsAdmin(target), args))
 	}

@@ -149,7 +149,7 @@ func (w *progressWatch) progressOf(
 func (w *progressWatch) searchFor(
 	g apply.GroupVerification, tp kafka.TopicPartition, partition apply.PartitionVerification,
 ) *firstRecord {
-	key := groupPartition{g.Group, tp}
+	key := groupPartition{group: g.Group, TopicPartition: tp}
 	if w.first[key] == nil {
 		w.first[key] = &firstRecord{offset: partition.Planned.Offset}
 	}

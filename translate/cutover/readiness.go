@@ -7,7 +7,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -64,12 +63,10 @@ type Readiness struct {
 
 	// FlowToCreate is a flow that an obstacle's fix deploys outside the input. The next run must be given it too.
 	FlowToCreate *NewFlow `json:"-"`
+	// RefusedGroups are all those for which the plan sets no offsets. An obstacle names only the first ones.
+	RefusedGroups []string `json:"-"`
 
-	plan           *plan.Plan
-	inventory      *saved.Inventory // nil if the source is lost
-	usesReturnFlow bool
-	otherFlows     []history.OtherFlow
-	noteKinds      map[string]NoteKind
+	noteKinds map[string]NoteKind
 }
 
 // IsFailover reports whether the check is that of a real failover. That of a drill is made without the source too.
@@ -79,7 +76,7 @@ func (r *Readiness) IsFailover() bool {
 
 // AwaitsFeed reports whether the check has ended at the flow, which must first take the place of another into the target.
 func (r *Readiness) AwaitsFeed() bool {
-	return slices.ContainsFunc(r.Obstacles, func(o Obstacle) bool { return o.setsUpFeed })
+	return slices.ContainsFunc(r.Obstacles, func(o Obstacle) bool { return o.SetsUpFeed })
 }
 
 // BlockedGroups returns the groups that keep a failover from moving the others, sorted. It returns nil if there are no
@@ -94,12 +91,7 @@ func (r *Readiness) BlockedGroups() (blocked []string) {
 		}
 		blocked = append(blocked, o.Groups...)
 	}
-	for _, g := range cmp.Or(r.plan, &plan.Plan{}).Groups { // a finding names only the first groups
-		if g.Action == plan.ActionRefused {
-			blocked = append(blocked, g.Group)
-		}
-	}
-	blocked = intersect(sorted.Set(blocked), r.Groups)
+	blocked = intersect(sorted.Set(append(blocked, r.RefusedGroups...)), r.Groups)
 	if len(blocked) == len(r.Groups) {
 		return nil
 	}
@@ -118,12 +110,12 @@ type FailoverCost struct {
 
 // newReadiness returns the report of "cutover check" with only its header filled in. It has no groups, topics or
 // verdict yet.
-func (r *route) newReadiness() *Readiness {
+func (r *route) newReadiness(now time.Time) *Readiness {
 	return &Readiness{
 		SchemaVersion: SchemaVersion,
 		Tool:          r.Planning.Tool,
 		Command:       "cutover check",
-		Time:          r.Now().UTC(),
+		Time:          now.UTC(),
 		From:          r.fromInfo,
 		To:            r.toInfo,
 		Set:           history.Set{Groups: []string{}, Topics: []string{}},
@@ -135,28 +127,26 @@ func (r *route) newReadiness() *Readiness {
 	}
 }
 
-// setVerdict sorts the obstacles (reasons not to move yet) into remaining, accepted and unavoidable ones, and sets the
-// verdict. That is Ready if none remains, Unknown if all that remain are things that could not be checked, and
-// otherwise NotReady. accept holds the IDs given with --accept.
-func (r *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
-	r.Obstacles, r.Accepted = splitAccepted(obstacles, accept)
-	if r.From.Lost {
-		r.Obstacles, r.Unavoidable = splitAccepted(r.Obstacles, []string{MissingRecords, UnreplicatedTopics})
+// setVerdict sorts the obstacles into remaining, accepted and unavoidable ones, and sets the verdict. That is Ready if none
+// remains, Unknown if all that remain are things that could not be checked, and otherwise NotReady.
+func (r *route) setVerdict(ready *Readiness, obstacles []Obstacle) {
+	ready.Obstacles, ready.Accepted = splitAccepted(r.obstaclesOfDrill(obstacles), r.acceptedIDs())
+	if ready.From.Lost {
+		ready.Obstacles, ready.Unavoidable = splitAccepted(ready.Obstacles, []string{MissingRecords, UnreplicatedTopics})
 	}
-
 	// An empty list must be [] in JSON, not null.
-	r.Notes = append([]string{}, r.Notes...)
-	for _, o := range r.Obstacles {
-		r.FlowToCreate = cmp.Or(r.FlowToCreate, o.flowToCreate)
+	ready.Notes = append([]string{}, ready.Notes...)
+	for _, o := range ready.Obstacles {
+		ready.FlowToCreate = cmp.Or(ready.FlowToCreate, o.FlowToCreate)
 	}
 
 	// Proven obstacles are sorted first, so if the first is unknown, all are.
 	switch {
-	case len(r.Obstacles) == 0:
-		r.Verdict = Ready
-	case r.Obstacles[0].IsUnknown:
-		r.Verdict = Unknown
+	case len(ready.Obstacles) == 0:
+		ready.Verdict = Ready
+	case ready.Obstacles[0].IsUnknown:
+		ready.Verdict = Unknown
 	default:
-		r.Verdict = NotReady
+		ready.Verdict = NotReady
 	}
 }

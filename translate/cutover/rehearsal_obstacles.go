@@ -8,17 +8,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// rehearsalObstacles returns what a dry run or a drill must find while there is time to mend it. p may be nil.
-func (r *route) rehearsalObstacles(p *plan.Plan) []Obstacle {
+// checkRehearsal returns what a dry run or a drill must find while there is time to mend it. p may be nil.
+func (r *route) checkRehearsal(p *plan.Plan) []Obstacle {
 	if !r.IsRehearsal && r.Drill == NoDrill {
 		return nil
 	}
-	return append(r.unwritableHistoryObstacle(), staleStateObstacle(p)...)
+	return append(unwritableHistoryObstacle(r.Store.Dir, r.Store.CheckWritable()), staleStateObstacle(p)...)
 }
 
 // unwritableHistoryObstacle finds for a dry run, which saves no wave, what would end the real run at its first step.
-func (r *route) unwritableHistoryObstacle() []Obstacle {
-	err := r.Store.CheckWritable()
+// err is the result of a trial to write into dir.
+func unwritableHistoryObstacle(dir string, err error) []Obstacle {
 	if err == nil {
 		return nil
 	}
@@ -27,7 +27,7 @@ func (r *route) unwritableHistoryObstacle() []Obstacle {
 		Title:  "The move could not be recorded",
 		Cause:  err.Error(),
 		Impact: "The real run would stop before it sets an offset.",
-		Fix:    textFix("Make %q writable. Or choose another directory with --dir, and copy any earlier waves there.", r.Store.Dir),
+		Fix:    textFix("Make %q writable. Or choose another directory with --dir, and copy any earlier waves there.", dir),
 	}}
 }
 

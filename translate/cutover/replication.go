@@ -106,21 +106,18 @@ func (r *route) noArrivalsObstacle(stalled []plan.LogEnd) []Obstacle {
 // withReturnLag revises the obstacles of a failback, whose plan reports records as missing while they are still being
 // replicated back. If records are seen to arrive, it drops those obstacles. If replication has stalled, it reports that
 // in their place, unless the operator has given up the records with --accept lag.
-func (r *route) withReturnLag(ctx context.Context, obstacles []Obstacle, p *plan.Plan) ([]Obstacle, error) {
-	stalled, err := r.awaitArrivals(ctx, p)
-	givesUpRecords := len(stalled) > 0 && r.isAccepted(AcceptLag)
-	if err != nil || givesUpRecords {
-		return obstacles, err
+func (r *route) withReturnLag(obstacles []Obstacle, p *plan.Plan, stalled []plan.LogEnd) []Obstacle {
+	if givesUpRecords := len(stalled) > 0 && r.isAccepted(AcceptLag); givesUpRecords {
+		return obstacles
 	}
-
 	obstacles = explainByReturnLag(obstacles, p)
 	if len(stalled) == 0 { // the move waits for the rest, and then checks again
-		return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == AcceptLag }), nil
+		return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == AcceptLag })
 	}
 	if hasObstacle(obstacles, AcceptLag) {
-		return obstacles, nil
+		return obstacles
 	}
-	return append(obstacles, r.noArrivalsObstacle(stalled)...), nil
+	return append(obstacles, r.noArrivalsObstacle(stalled)...)
 }
 
 // recheckArrivals returns an error if replication has stalled since the readiness check of a resumed move. It skips the

@@ -52,19 +52,23 @@ func (r *route) describeResidents(ids []string) string {
 	return planner.DescribeResidents(r.forwardFlow(), ids, r.isSourceLost())
 }
 
-// noteResidents sets ready.Residents to the residents that the move leaves out, and adds a note on them. Another note
-// names the groups that run on a cluster other than their usual one, as in a failover drill.
-func (r *route) noteResidents(ready *Readiness, view *sourceView) {
-	ids := slices.DeleteFunc(r.leftOutResidents(view, ready.Groups), r.keepsOffsetsOfThisWave)
-	ready.Residents = ids
-	if len(ids) > 0 {
-		ready.Notes = append(ready.Notes, r.describeResidents(ids))
+// unmovedResidents returns the residents that a report names as left out.
+func (r *route) unmovedResidents(view *sourceView, moving []string) []string {
+	return slices.DeleteFunc(r.leftOutResidents(view, moving), func(id string) bool { return r.keepsOffsetsOfThisWave(id) })
+}
+
+// residentsNotes returns a note on the residents that the move leaves out. Another note names the groups that run on a cluster
+// other than their usual one, as in a failover drill.
+func (r *route) residentsNotes(moving, residents []string) (notes []string) {
+	if len(residents) > 0 {
+		notes = append(notes, r.describeResidents(residents))
 	}
 	if f := r.forwardFlow(); f != nil {
-		if away := planner.DescribeGroupsAway(f, slices.Concat(ready.Groups, ids)); away != nil {
-			ready.note(away.Message)
+		if away := planner.DescribeGroupsAway(f, slices.Concat(moving, residents)); away != nil {
+			notes = append(notes, away.Message)
 		}
 	}
+	return notes
 }
 
 // keepsOffsetsOfThisWave reports whether a run that sets offsets again passes over a group only because the wave has already

@@ -25,12 +25,12 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *
 		return err
 	}
 
-	r.recordCommitting(v)
+	r.recordCommitting(v.Verification)
 	changed, reason := r.changedOffsets(p, v, known)
 	r.recordIncident(history.ChangedOffsets, changed, reason)
-	r.recordJoined(v)
+	r.recordJoined(v.Verification)
 	r.narrowLateSync(p)
-	return cmp.Or(r.recordCommitsToNewTopics(waiting), r.recordProgress(waiting, v, watch))
+	return cmp.Or(r.recordCommitsToNewTopics(waiting), r.recordProgress(waiting, v.Verification, watch))
 }
 
 // awaits reports whether the group has yet to be seen on the target, and no later move has taken it elsewhere.

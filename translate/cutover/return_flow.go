@@ -18,47 +18,67 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// checkReturnFlow checks whether a failback needs a return flow, which replicates back the records produced since the
-// previous move. isNeeded is set if the topics have such records. If no flow replicates them, it returns an obstacle (a
-// reason not to move yet) that says how to set one up.
-func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obstacle, isNeeded bool, _ error) {
+// returnFlow says whether a failback needs a flow that replicates back the records produced since the previous move.
+type returnFlow struct {
+	isNeeded bool // the topics have such records
+	// fault is set if no flow replicates them, and says how to set one up. The other fields are set only with it.
+	fault           *finding.Finding
+	topics          []string
+	hasStartOffsets bool
+	toCreate        *snapshot.Flow // nil unless the flow must be deployed outside the input
+	// grownTopics have grown on the previous move's source after their producers were stopped.
+	grownTopics []string
+}
+
+// readReturnFlow finds out whether a failback has records to replicate back, and a flow that does so. With an error, it returns
+// what it had read until then.
+func (r *route) readReturnFlow(ctx context.Context, topics []string) (back returnFlow, _ error) {
 	if r.previous == nil || r.isSourceLost() {
-		return nil, false, nil
+		return back, nil
 	}
 	ends, _, err := r.from.logEnds(ctx, r.returningTopics(topics))
 	if err != nil {
-		return nil, false, err
+		return back, err
 	}
-
 	q, isNeeded := returnFlowQuery(r.previous, ends)
 	if !isNeeded {
-		return nil, false, nil
-	}
-	q.Brokers = r.pair.countBrokers()
-	s := r.Session.Fork()
-	defer s.Close()
-	f, err := operations.CheckReturnFlow(ctx, s, q)
-	if f == nil {
-		return nil, true, err
+		return back, nil
 	}
 
-	o := obstacleOf(f, "")
-	o.needsReturnFlow = true
-	o.Title = fmt.Sprintf("Records that were produced on %q must be replicated back", q.From)
-	o.Topics = q.Topics
-	if created, ok := operations.ReturnFlowToCreate(r.Session, r.direction()); ok {
-		o.flowToCreate = describeNewFlow(created)
+	back.isNeeded, q.Brokers = true, r.pair.countBrokers()
+	fork := r.Session.Fork()
+	defer fork.Close()
+	if back.fault, err = operations.CheckReturnFlow(ctx, fork, q); back.fault == nil {
+		return back, err
 	}
-	if len(q.StartOffsets) > 0 {
+	back.topics, back.hasStartOffsets = q.Topics, len(q.StartOffsets) > 0
+	if created, ok := operations.ReturnFlowToCreate(r.Session, r.direction()); ok {
+		back.toCreate = &created
+	}
+	back.grownTopics, err = r.topicsGrownSinceMove(ctx)
+	return back, err
+}
+
+// returnFlowObstacle is for a failback whose new records no flow replicates back. It says how to set one up.
+func (r *route) returnFlowObstacle(back returnFlow) []Obstacle {
+	if back.fault == nil {
+		return nil
+	}
+	o := obstacleOf(back.fault, "")
+	o.NeedsReturnFlow = true
+	o.Title = fmt.Sprintf("Records that were produced on %q must be replicated back", r.previous.To)
+	o.Topics = back.topics
+	if back.toCreate != nil {
+		o.FlowToCreate = describeNewFlow(*back.toCreate)
+	}
+	if back.hasStartOffsets {
 		o.Impact += earlyWritesWarning(r.previous)
 	}
-	late, err := r.topicsGrownSinceMove(ctx)
-	if len(late) > 0 {
+	if len(back.grownTopics) > 0 {
 		o.Impact += fmt.Sprintf(" %s also grew on %q after the move; if those records were replicated, "+
-			"they come back as duplicates.",
-			flow.JoinTruncated(late, 5), q.To)
+			"they come back as duplicates.", flow.JoinTruncated(back.grownTopics, 5), r.previous.From)
 	}
-	return []Obstacle{o}, true, err
+	return []Obstacle{o}
 }
 
 // earlyWritesWarning returns sentences to append if the start offsets of a return flow may be too high, or else "".
@@ -151,11 +171,12 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 // requireReturnFlow returns an error if records were produced since the previous move, but no flow replicates them
 // back. The readiness check tests this too, but the first such record may have arrived after it.
 func (r *runner) requireReturnFlow(ctx context.Context, topics []string) error {
-	obstacles, isUsed, err := r.checkReturnFlow(ctx, topics)
+	back, err := r.readReturnFlow(ctx, topics)
+	obstacles := r.returnFlowObstacle(back)
 	if err != nil || len(obstacles) > 0 {
 		return cmp.Or(err, r.stopOnObstacles(obstacles, nil))
 	}
-	r.move.UsesReturnFlow = r.move.UsesReturnFlow || isUsed
+	r.move.UsesReturnFlow = r.move.UsesReturnFlow || back.isNeeded
 	return nil
 }
 

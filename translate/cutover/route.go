@@ -34,8 +34,6 @@ type route struct {
 	accepted     []history.Obstacle  // by earlier runs of the move
 	sourceTopics map[string][]string // by group: the topics in which it has committed, or to which it subscribes
 	outputs      []string            // the topics that the groups themselves write, sorted
-	takesAll     bool                // see Move.TakesAll
-	unsetGroups  plan.Shortfalls     // selected groups that a failover cannot move; see plan.Plan.UnsetGroups
 	// staleEpochs holds the stale leader epochs that earlier plans have found in commits. They can be detected only
 	// while the consumers run, and are needed after they have stopped.
 	staleEpochs map[planner.CommittedEpoch]bool

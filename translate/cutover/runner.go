@@ -27,8 +27,6 @@ type runner struct {
 
 	drillToEnd    history.DrillToEnd
 	assumedDrills []history.MoveID // the moves that this run calls drills
-
-	thirdClusterCommits map[groupPartition]thirdClusterCommit // as of the last verification
 }
 
 // newRunner connects to the clusters, and takes up the wave's last move if the run continues it.
@@ -162,10 +160,10 @@ func (r *runner) recordInvocation() error {
 // stopOnObstacles records in the move the obstacles (reasons not to move yet) that are accepted or unavoidable. If any
 // other remains, it reports that and returns the error that ends the run.
 func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
-	ready := r.newReadiness()
+	ready := r.newReadiness(r.Now())
 	ready.Groups, ready.Notes = r.move.GroupIDs(), notes
 	ready.Topics, _ = history.TopicNames(r.move.Topics)
-	ready.setVerdict(r.obstaclesOfDrill(obstacles), r.acceptedIDs())
+	r.setVerdict(ready, obstacles)
 	r.move.Accept(recorded(ready.Accepted)...)
 	r.move.AddUnavoidable(recorded(ready.Unavoidable)...)
 	r.accepted = r.move.Accepted
@@ -187,9 +185,6 @@ func (r *runner) stopUnlessReady(ready *Readiness) error {
 
 func (r *runner) report(e Event) {
 	e.Time, e.Wave = r.Now().UTC(), r.wave
-	for i, w := range e.Waits {
-		e.Waits[i].IsForTest = w.Kind == WaitTargetConsumers && len(filter(w.Names, r.history.IsInDrill)) == len(w.Names)
-	}
 	r.Report(e)
 }
 

@@ -16,13 +16,13 @@ import (
 )
 
 // saveSource saves what is known of the source when a move begins, in case the source or its offsets are lost later.
-func (r *runner) saveSource(ctx context.Context, ready *Readiness) error {
+func (r *runner) saveSource(ctx context.Context, found *checkResult) error {
 	if r.isSourceLost() {
 		return r.saveFailoverRecord(ctx)
 	}
-	state := operations.StateOf(ready.plan, r.Planning.Ledgers)
+	state := operations.StateOf(found.plan, r.Planning.Ledgers)
 	state.Flow = r.direction().String() // the plan of a failback names the opposite flow
-	state.Facts = statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: ready.inventory}
+	state.Facts = statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: found.inventory}
 	return r.Store.SaveState(r.wave, state)
 }
 
@@ -73,12 +73,12 @@ func (r *runner) useSavedLedgers() {
 
 // lostOffsets returns an obstacle (a reason not to move) if plan p lacks committed offsets that the readiness check has
 // saved. It fails if the saved file cannot be read.
-func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
+func (r *route) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
 	path := r.Store.StatePath(r.wave)
 	saved, err := r.Store.ReadState(r.wave)
 	if err != nil {
 		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again",
-			path, err, r.Store.WavePath(r.Name))
+			path, err, r.Store.WavePath(r.wave.Name))
 	}
 	return lostOffsetsObstacle(saved, path, p), nil
 }

@@ -19,26 +19,26 @@ type FixScript struct {
 // and records the path or the error in the obstacle. File names begin with wave, the name of the moving set of groups,
 // so that one wave does not overwrite the scripts of another. wave is empty for a check.
 func WriteObstacleScripts(dir string, ready *Readiness, wave string) {
-	w := scriptWriter{dir, map[string]int{}}
+	w := scriptWriter{dir: dir, uses: map[string]int{}}
 	for i := range ready.Obstacles {
 		o := &ready.Obstacles[i]
 		// The flow for a failback always gets a script: in the wrong order, its steps start a replication loop.
-		isAlwaysScripted := o.needsReturnFlow || o.setsUpFeed || o.ID == ApplicationACLs
+		isAlwaysScripted := o.NeedsReturnFlow || o.SetsUpFeed || o.ID == ApplicationACLs
 		if o.Fix.NeedsScript() || isAlwaysScripted && len(o.Fix.Steps) > 0 {
 			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)",
 				ready.From.Alias, ready.To.Alias, o.Title, o.ID)
-			o.FixScript = w.write(scriptName(wave, o.remedyName(), ready.From.Alias, "to", ready.To.Alias), purpose, &o.Fix)
+			o.FixScript = w.write(scriptName(wave, remedyName(o), ready.From.Alias, "to", ready.To.Alias), purpose, &o.Fix)
 		}
 	}
 }
 
 // remedyName returns the part of a script's name that says what it fixes: "return-flow", or "fix-" and the obstacle's
 // ID. An ID that is the code of a finding is replaced by its slug.
-func (o *Obstacle) remedyName() string {
-	if o.needsReturnFlow {
+func remedyName(o *Obstacle) string {
+	if o.NeedsReturnFlow {
 		return "return-flow"
 	}
-	if o.setsUpFeed {
+	if o.SetsUpFeed {
 		return "feed"
 	}
 	for _, c := range finding.Codes {
@@ -52,7 +52,7 @@ func (o *Obstacle) remedyName() string {
 // WriteTaskScripts writes a script into dir for each task whose fix needs one, and records the path or the error in the
 // task. The file names include no wave, because a change to a flow covers all waves.
 func WriteTaskScripts(dir string, tasks []Task) {
-	w := scriptWriter{dir, map[string]int{}}
+	w := scriptWriter{dir: dir, uses: map[string]int{}}
 	for i := range tasks {
 		if t := &tasks[i]; t.Fix.NeedsScript() {
 			action := strings.ReplaceAll(string(t.Kind), "-", " ")

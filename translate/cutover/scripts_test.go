@@ -11,7 +11,7 @@ import (
 
 func TestScriptsOfObstacles(t *testing.T) {
 	plain := finding.Fix{Steps: []finding.FixStep{{Text: "restart MirrorMaker 2"}}}
-	returnFlow := Obstacle{Fix: plain, needsReturnFlow: true}
+	returnFlow := Obstacle{Fix: plain, NeedsReturnFlow: true}
 	ready := &Readiness{
 		From:      plan.Cluster{Alias: "../b"},
 		To:        plan.Cluster{Alias: "a.1"},

@@ -18,9 +18,16 @@ import (
 // errNoGroupLeft is returned if the selection matches only groups that are not on the source.
 var errNoGroupLeft = errors.New("no group is left to move")
 
-// selectSet returns the groups of the next move, with their topics. It also sets r.previous to how the groups came to
-// the source, and r.outputs to the topics that they write. It fails if another wave is moving one of them.
-func (r *route) selectSet(view *sourceView) (history.Set, error) {
+// choice is the groups of the next move, with their topics.
+type choice struct {
+	history.Set
+	previous *history.Arrival // how the groups came to the source; nil if no move has brought them there
+	outputs  []string         // the topics that the groups themselves write, sorted
+	takesAll bool             // see history.Move.TakesAll
+}
+
+// selectSet chooses the groups and topics of the next move. It fails if another wave is moving one of the groups.
+func (r *route) selectSet(view *sourceView) (chosen choice, _ error) {
 	groups := r.ownGroups
 	if r.Drill == EndDrill {
 		groups = slices.DeleteFunc(filter(groups, view.hasGroup), r.isDeletedOnSource)
@@ -34,31 +41,33 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 		if r.isSourceLost() {
 			view.topics = sorted.Set(append(view.topics, following...))
 		}
-		selected, err := r.selectByFlags(view)
+		selected, takesAll, err := r.selectByFlags(view)
 		movesOnlyOthers := len(groups)+len(following) > 0 && errors.Is(err, errNoGroupLeft)
 		if err != nil && !movesOnlyOthers {
-			return history.Set{}, r.withResidents(err, view)
+			return choice{}, r.withResidents(err, view)
 		}
 		groups = sorted.Set(slices.Concat(groups, selected.Groups))
 		topics = slices.Concat(selected.Topics, following)
+		chosen.takesAll = takesAll
 	}
 
 	if err := cmp.Or(r.refusePending(groups), r.refuseDeparted(groups)); err != nil {
-		return history.Set{}, err
+		return choice{}, err
 	}
 
-	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: groups, Topics: topics})
-	if r.previous != nil && len(groups) > 0 {
-		from, to := history.TopicNames(r.previous.Topics)
+	chosen.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: groups, Topics: topics})
+	if chosen.previous != nil && len(groups) > 0 {
+		from, to := history.TopicNames(chosen.previous.Topics)
 		topics = slices.Concat(topics, from, to)
 	}
-	r.outputs = r.outputsOf(groups, view)
-	return view.setOf(append([]string{}, groups...), topics), nil
+	chosen.outputs = r.outputsOf(groups, view)
+	chosen.Set = view.setOf(append([]string{}, groups...), topics)
+	return chosen, nil
 }
 
-// selectByFlags returns the groups on the source that --group, --exclude-group and --topic select. It also sets
-// r.takesAll, and adds to view the groups that only the history places on the source.
-func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
+// selectByFlags returns the groups on the source that --group, --exclude-group and --topic select. It also adds
+// to view the groups that only the history places on the source.
+func (r *route) selectByFlags(view *sourceView) (_ history.Set, takesAll bool, _ error) {
 	sel := r.wave.Selection
 	mayLackTopics := r.isSourceLost() && r.savedInventory() == nil
 	if mayLackTopics && len(sel.Groups) > 0 { // a pattern without a match is then no mistake
@@ -79,11 +88,11 @@ func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 		return r.history.Location(id) == r.fromInfo.Alias || takesUnmoved && !r.history.HasMoved(id)
 	}
 	isFree := func(id string) bool { return isOnSource(id) && r.mayTakeUnnamed(id) && r.thirdHostOf(id) == "" }
-	set, err := view.selectSet(sel, isFree)
+	set, err := selectAmong(view, sel, isFree)
 	leftOut := without(slices.Collect(maps.Keys(view.topicsOf)), set.Groups)
-	r.takesAll = r.isSourceLost() && !slices.ContainsFunc(leftOut, isFree)
+	takesAll = r.isSourceLost() && !slices.ContainsFunc(leftOut, isFree)
 	if err != nil {
-		return set, err
+		return set, takesAll, err
 	}
 
 	// --group may match groups that are not on the source. That is an error, unless the wave has moved before, or this
@@ -93,13 +102,13 @@ func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 	maySkipOthers := r.history.HasWritten(r.wave) || r.isSourceLost() && len(onSource) > 0
 	switch {
 	case len(elsewhere) == 0:
-		return set, nil
+		return set, takesAll, nil
 	case !maySkipOthers:
-		return set, r.notOnSourceError(elsewhere)
+		return set, takesAll, r.notOnSourceError(elsewhere)
 	case len(onSource) == 0:
-		return history.Set{Topics: set.Topics}, view.noGroupLeft()
+		return history.Set{Topics: set.Topics}, takesAll, noGroupLeft(view)
 	}
-	return view.setOf(onSource, nil), nil
+	return view.setOf(onSource, nil), takesAll, nil
 }
 
 // takesUnmovedGroups reports whether the move may select groups that have never moved.

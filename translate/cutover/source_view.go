@@ -67,9 +67,9 @@ func (v *sourceView) usedBy(group string) []string {
 	return slices.Concat(v.topicsOf[group], v.outputs[group])
 }
 
-// selectSet returns the selected groups with all of their topics, because a group cannot move with only some. Unless
+// selectAmong returns the selected groups with all of their topics, because a group cannot move with only some. Unless
 // --group names it, a group is selected only if isFree reports that it can move.
-func (v *sourceView) selectSet(sel history.Selection, isFree func(group string) bool) (history.Set, error) {
+func selectAmong(v *sourceView, sel history.Selection, isFree func(group string) bool) (history.Set, error) {
 	ids := slices.Sorted(maps.Keys(v.topicsOf))
 	groupKind := "group with committed offsets on " + v.alias
 	named, groupErr := namesMatching("--group", sel.Groups, ids, groupKind)
@@ -86,13 +86,13 @@ func (v *sourceView) selectSet(sel history.Selection, isFree func(group string) 
 	}
 	groups := without(named, excluded)
 	if len(groups) == 0 {
-		return history.Set{Topics: topics}, v.noGroupLeft()
+		return history.Set{Topics: topics}, noGroupLeft(v)
 	}
 	return v.setOf(groups, topics), nil
 }
 
 // noGroupLeft returns errNoGroupLeft as a usage error that names the cluster.
-func (v *sourceView) noGroupLeft() error {
+func noGroupLeft(v *sourceView) error {
 	return problem.Errorf(problem.Usage, "%w on %s; mm2doctor cutover status shows all groups", errNoGroupLeft, v.alias)
 }
 

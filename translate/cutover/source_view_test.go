@@ -27,12 +27,12 @@ func TestSelection(t *testing.T) {
 		{history.Selection{Topics: words("payments")}, "billing ledger", "orders payments"},
 		{history.Selection{ExcludedGroups: words("app billing")}, "ledger", "payments"},
 	} {
-		got, err := testInventory().selectSet(c.sel, func(id string) bool { return id != "web" })
+		got, err := selectAmong(testInventory(), c.sel, func(id string) bool { return id != "web" })
 		if want := (history.Set{Groups: words(c.groups), Topics: words(c.topics)}); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v: %v, %v; want %v", c.sel, got, err, want)
 		}
 	}
-	_, err := testInventory().selectSet(history.Selection{Groups: words("app biling")}, nil)
+	_, err := selectAmong(testInventory(), history.Selection{Groups: words("app biling")}, nil)
 	if err == nil || !strings.Contains(err.Error(), "did you mean billing?") {
 		t.Errorf("a misspelled group: %v", err)
 	}

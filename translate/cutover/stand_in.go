@@ -18,34 +18,41 @@ type StandInTrial struct {
 	Err                   error
 }
 
-// report returns an obstacle (a reason not to be ready) if the trial failed and the configuration is remote. For any
-// other result, it adds a note to ready. It does nothing if t is nil.
-func (t *StandInTrial) report(ready *Readiness) []Obstacle {
-	const remoteRisk = "This command needs the Connect worker or the Kubernetes API, which a disaster may take away."
-	const localRisk = "Keep the configuration, and the secrets that it names, on a host that survives the source."
-	switch {
-	case t == nil:
-	case t.HasPassed:
-		ready.noteAs(NoteRehearsal, fmt.Sprintf("%q was also reached with the state file in place of the configuration, so a "+
-			"failover needs no Connect worker and no Kubernetes API.", ready.To.Alias))
-	case t.Err != nil && t.IsConfigurationRemote:
-		return []Obstacle{{
-			ID:     NeedsConfiguration,
-			Title:  "The state file cannot stand in for the configuration",
-			Cause:  t.Err.Error(),
-			Impact: remoteRisk,
-			Fix: textFix("Rehearse with what reaches %q from this host: --target-config, "+
-				"and --target for another address.", ready.To.Alias),
-			IsAcceptable: true,
-		}}
-	case t.Err != nil:
-		ready.notef("%s The state file cannot stand in for it: %v.", localRisk, t.Err)
-	case t.IsConfigurationRemote:
-		ready.note(remoteRisk + " A state file of this release can stand in for them.")
-	default:
-		ready.note(localRisk)
+// remoteConfigurationRisk is why a configuration from a Connect worker or from Kubernetes is not enough for a failover.
+const remoteConfigurationRisk = "This command needs the Connect worker or the Kubernetes API, which a disaster may take away."
+
+// standInObstacle is for a rehearsal whose configuration is remote, if the state file could not stand in for it.
+func (r *route) standInObstacle() []Obstacle {
+	trial := r.StandIn
+	if trial == nil || trial.HasPassed || trial.Err == nil || !trial.IsConfigurationRemote {
+		return nil
 	}
-	return nil
+	return []Obstacle{{
+		ID:     NeedsConfiguration,
+		Title:  "The state file cannot stand in for the configuration",
+		Cause:  trial.Err.Error(),
+		Impact: remoteConfigurationRisk,
+		Fix: textFix("Rehearse with what reaches %q from this host: --target-config, "+
+			"and --target for another address.", r.toInfo.Alias),
+		IsAcceptable: true,
+	}}
+}
+
+// standInNotes describe each result of that trial which is no obstacle.
+func (r *route) standInNotes() (NoteKind, []string) {
+	const localRisk = "Keep the configuration, and the secrets that it names, on a host that survives the source."
+	switch trial := r.StandIn; {
+	case trial == nil || len(r.standInObstacle()) > 0:
+		return NotePlain, nil
+	case trial.HasPassed:
+		return NoteRehearsal, []string{fmt.Sprintf("%q was also reached with the state file in place of the configuration, so a "+
+			"failover needs no Connect worker and no Kubernetes API.", r.toInfo.Alias)}
+	case trial.Err != nil:
+		return NotePlain, []string{fmt.Sprintf("%s The state file cannot stand in for it: %v.", localRisk, trial.Err)}
+	case trial.IsConfigurationRemote:
+		return NotePlain, []string{remoteConfigurationRisk + " A state file of this release can stand in for them."}
+	}
+	return NotePlain, []string{localRisk}
 }
 
 // CheckSurvivor checks that a session can reach the cluster to which a failover would go, the target of the state

@@ -65,7 +65,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 }
 
 func readStatusOfPair(ctx context.Context, q Request, waves []*history.Wave) (*Status, error) {
-	s := &Status{
+	status := &Status{
 		SchemaVersion: SchemaVersion,
 		Tool:          q.Planning.Tool,
 		Command:       "cutover status",
@@ -81,22 +81,22 @@ func readStatusOfPair(ctx context.Context, q Request, waves []*history.Wave) (*S
 	if err != nil {
 		return nil, err
 	}
-	s.addRecordedGroups(q.Store, waves, live)
+	addRecordedGroups(status, q.Store, waves, live)
 
 	r.history = history.New(q.Store, waves, live)
 	r.fromInfo.Alias, r.toInfo.Alias = r.history.Home.Source, r.history.Home.Target
 	if q.Session == nil {
-		s.Tasks = append(s.Tasks, r.withInstructions(r.history.UnfinishedMoveTasks(s.Groups), nil)...)
-		s.addDrillTasks(ctx, r)
-		return s, nil
+		status.Tasks = append(status.Tasks, r.withInstructions(r.history.UnfinishedMoveTasks(status.Groups), nil)...)
+		r.addDrillTasks(ctx, status)
+		return status, nil
 	}
 
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
-	if err := cmp.Or(s.compareWithClusters(reading, r), ctx.Err()); err != nil {
+	if err := cmp.Or(r.compareWithClusters(reading, status), ctx.Err()); err != nil {
 		return nil, err
 	}
-	return s, nil
+	return status, nil
 }
 
 // flowOfStatus returns the flow whose clusters are compared with the history: that of --flow, of the latest wave, or of
@@ -123,11 +123,11 @@ func (r *route) flowOfStatus(ctx context.Context) (mm2.FlowID, error) {
 
 // addRecordedGroups adds the recorded status of the groups of all waves, one pair of clusters after the other. live is
 // the flow that flowOfStatus has chosen.
-func (s *Status) addRecordedGroups(store history.Store, waves []*history.Wave, live mm2.FlowID) {
+func addRecordedGroups(status *Status, store history.Store, waves []*history.Wave, live mm2.FlowID) {
 	for _, h := range history.OfEachPair(store, waves, live) {
-		s.Groups = append(s.Groups, h.RecordedStatus()...)
+		status.Groups = append(status.Groups, h.RecordedStatus()...)
 	}
-	s.Groups = withoutPastMoves(s.Groups, live)
+	status.Groups = withoutPastMoves(status.Groups, live)
 }
 
 // withoutPastMoves leaves out what a group's later move to a third cluster has outdated, unless it is of the pair that is asked about.

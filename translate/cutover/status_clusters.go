@@ -22,19 +22,19 @@ const commitPause = 6 * time.Second
 
 // compareWithClusters completes a status that was built from the history, the stored record of the moves. It adds the
 // groups that are in no wave (a set of groups that move together), corrects each group's state by what the clusters
-// show, and lists what is left to do. An unreachable cluster is reported in s.ReadErrors.
-func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
+// show, and lists what is left to do. An unreachable cluster is reported in status.ReadErrors.
+func (r *route) compareWithClusters(ctx context.Context, status *Status) error {
 	errs, err := r.connectToReachable(ctx)
 	if err != nil {
 		return err
 	}
 	r.readPair(ctx)
-	s.addGroupsInNoWave(r, r.listGroups(ctx, errs))
+	r.addGroupsInNoWave(status, r.listGroups(ctx, errs))
 
 	groups := map[string]*history.GroupStatus{} // the directory may also have waves between other clusters
-	for i, g := range s.Groups {
+	for i, g := range status.Groups {
 		if g.Flow == r.history.Home.String() {
-			groups[g.Group] = &s.Groups[i]
+			groups[g.Group] = &status.Groups[i]
 		}
 	}
 	r.lookForLateCommits(ctx)
@@ -43,34 +43,34 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	for _, g := range groups {
 		r.correctStatus(g, seen)
 	}
-	s.dropDeparted(r)
-	s.dropEarlierHops(r.history.Home)
+	r.dropDeparted(status)
+	dropEarlierHops(status, r.history.Home)
 
 	for _, alias := range slices.Sorted(maps.Keys(errs)) {
-		s.ReadErrors = append(s.ReadErrors, secret.MaskLogins(errs[alias].Error()))
+		status.ReadErrors = append(status.ReadErrors, secret.MaskLogins(errs[alias].Error()))
 	}
 	for _, err := range r.history.PlanErrors() {
-		s.ReadErrors = append(s.ReadErrors, err.Error())
+		status.ReadErrors = append(status.ReadErrors, err.Error())
 	}
-	s.addLoops(ctx, r)
+	r.addLoops(ctx, status)
 
-	state := r.readPairState(ctx, s, seen)
+	state := r.readPairState(ctx, status.Groups, status.HasLoop(), seen)
 	remaining := r.history.RemainingTasks(state)
-	s.Tasks = append(s.Tasks, r.withInstructions(remaining, r.pair.flows)...)
-	s.addWayBack(ctx, r, state, remaining)
-	s.addRequiredTasks(r.thirdClusterTasks(r.waves))
-	s.Notes = slices.Concat(s.Notes, progressNotes(r.history), r.resumingFlowNotesOfHistory(seen, s.WayBack))
-	s.addDrillTasks(ctx, r)
+	status.Tasks = append(status.Tasks, r.withInstructions(remaining, r.pair.flows)...)
+	r.addWayBack(ctx, status, state, remaining)
+	addRequiredTasks(status, r.thirdClusterTasks(r.waves))
+	status.Notes = slices.Concat(status.Notes, progressNotes(r.history), r.resumingFlowNotesOfHistory(seen, status.WayBack))
+	r.addDrillTasks(ctx, status)
 	return nil
 }
 
 // addRequiredTasks keeps the optional tasks last.
-func (s *Status) addRequiredTasks(tasks []Task) {
-	at := slices.IndexFunc(s.Tasks, func(t Task) bool { return t.Kind.IsOptional() })
+func addRequiredTasks(status *Status, tasks []Task) {
+	at := slices.IndexFunc(status.Tasks, func(t Task) bool { return t.Kind.IsOptional() })
 	if at < 0 {
-		at = len(s.Tasks)
+		at = len(status.Tasks)
 	}
-	s.Tasks = slices.Insert(s.Tasks, at, tasks...)
+	status.Tasks = slices.Insert(status.Tasks, at, tasks...)
 }
 
 // readErrors holds the errors of the clusters that could not be read, by alias.
@@ -121,14 +121,14 @@ func (r *route) listGroups(ctx context.Context, errs readErrors) (ids []string) 
 
 // readPairState builds the input of History.RemainingTasks from what was seen on the two clusters, and reads the log
 // end offsets that it needs in addition.
-func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) history.PairState {
+func (r *route) readPairState(ctx context.Context, groups []history.GroupStatus, hasLoop bool, seen sightings) history.PairState {
 	state := history.PairState{
 		Clusters:   map[string]history.ClusterState{},
 		Flows:      r.pair.flows,
-		Groups:     s.Groups,
+		Groups:     groups,
 		Standbys:   r.standbysOfUnread(ctx, seen),
 		IsTwoWay:   r.pair.isTwoWay,
-		HasLoop:    s.HasLoop(),
+		HasLoop:    hasLoop,
 		LeftBehind: r.history.LeftBehind(),
 	}
 	for alias, here := range seen {
@@ -150,7 +150,7 @@ func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) hi
 }
 
 // addGroupsInNoWave adds those of the groups that the history does not know.
-func (s *Status) addGroupsInNoWave(r *route, ids []string) {
+func (r *route) addGroupsInNoWave(status *Status, ids []string) {
 	h := r.history
 	for _, id := range ids {
 		if _, w := h.StatusOf(id); w != nil {
@@ -163,15 +163,15 @@ func (s *Status) addGroupsInNoWave(r *route, ids []string) {
 		case home == "" && r.pair.isTwoWay:
 			g.State, g.Cluster = history.HomeUnknown, ""
 		}
-		s.Groups = append(s.Groups, g)
+		status.Groups = append(status.Groups, g)
 	}
 }
 
 // dropDeparted leaves out the pair's own entries for the groups that have gone on by way of a third cluster, since these describe
 // leftover offsets. Members on the source outrank the history.
-func (s *Status) dropDeparted(r *route) {
+func (r *route) dropDeparted(status *Status) {
 	var ids []string
-	s.Groups = slices.DeleteFunc(s.Groups, func(g history.GroupStatus) bool {
+	status.Groups = slices.DeleteFunc(status.Groups, func(g history.GroupStatus) bool {
 		runsOnSource := g.SourceMembers != nil && *g.SourceMembers > 0
 		hasDeparted := g.Flow == r.history.Home.String() && r.thirdHostOf(g.Group) != "" && !runsOnSource
 		if hasDeparted {
@@ -179,19 +179,19 @@ func (s *Status) dropDeparted(r *route) {
 		}
 		return hasDeparted
 	})
-	if s.HasUncheckedGroups = len(ids) > 0; s.HasUncheckedGroups {
-		s.Notes = append(s.Notes, fmt.Sprintf("These groups have last moved along another flow than %s, and are shown as recorded: %s. "+
+	if status.HasUncheckedGroups = len(ids) > 0; status.HasUncheckedGroups {
+		status.Notes = append(status.Notes, fmt.Sprintf("These groups have last moved along another flow than %s, and are shown as recorded: %s. "+
 			"To check them, name that flow with --flow.", r.history.Home, flow.JoinTruncated(sorted.Set(ids), 8)))
 	}
 }
 
 // dropEarlierHops leaves out the moves that have brought groups to the source of a pair which lists these groups itself.
-func (s *Status) dropEarlierHops(pair mm2.FlowID) {
+func dropEarlierHops(status *Status, pair mm2.FlowID) {
 	isListed := map[string]bool{}
-	for _, g := range s.Groups {
+	for _, g := range status.Groups {
 		isListed[g.Group] = isListed[g.Group] || g.Flow == pair.String() && g.Cluster == pair.Source
 	}
-	s.Groups = slices.DeleteFunc(s.Groups, func(g history.GroupStatus) bool {
+	status.Groups = slices.DeleteFunc(status.Groups, func(g history.GroupStatus) bool {
 		return g.Flow != pair.String() && g.State == history.Moved && g.Cluster == pair.Source && isListed[g.Group]
 	})
 }

@@ -22,13 +22,15 @@ type thirdClusterCommit struct {
 }
 
 func verifiedAt(group string, partition apply.PartitionVerification) groupPartition {
-	return groupPartition{group, kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}}
+	return groupPartition{group: group, TopicPartition: kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}}
 }
 
-// findThirdClusterCommits sets r.thirdClusterCommits, and corrects the verdicts of those offsets, which would otherwise be taken
+// findThirdClusterCommits returns those offsets, and corrects their verdicts, which would otherwise be taken
 // for the progress of consumers. It reads checkpoints only if an awaited group has advanced in a third cluster's topic.
-func (r *runner) findThirdClusterCommits(ctx context.Context, p *plan.Plan, v *apply.Verification) error {
-	r.thirdClusterCommits = map[groupPartition]thirdClusterCommit{}
+func (r *runner) findThirdClusterCommits(
+	ctx context.Context, p *plan.Plan, v *apply.Verification,
+) (_ map[groupPartition]thirdClusterCommit, err error) {
+	commits := map[groupPartition]thirdClusterCommit{}
 	var model *flow.Model
 	for _, g := range v.Groups {
 		if moved := r.move.Group(g.Group); moved == nil || !r.awaits(moved) || len(g.Members) > 0 {
@@ -40,20 +42,17 @@ func (r *runner) findThirdClusterCommits(ctx context.Context, p *plan.Plan, v *a
 				continue
 			}
 			if model == nil {
-				s := r.sessionFor(r.move.GroupIDs())
-				snap, err := s.TakeSnapshot(ctx)
-				if s.Close(); err != nil {
-					return err
+				if model, err = r.readAllFlows(ctx, r.move.GroupIDs()); err != nil {
+					return nil, err
 				}
-				model = flow.NewModel(snap)
 			}
 			if commit, isFound := r.thirdClusterCommitOf(model, p, g.Group, *partition); isFound {
-				r.thirdClusterCommits[verifiedAt(g.Group, *partition)] = commit
+				commits[verifiedAt(g.Group, *partition)] = commit
 				partition.Verdict, partition.Reason = apply.VerdictOverwrittenByMM2, commit.describe(*partition)
 			}
 		}
 	}
-	return nil
+	return commits, nil
 }
 
 // mayBeSyncedByThirdCluster relies on MirrorMaker 2 committing no leader epoch.

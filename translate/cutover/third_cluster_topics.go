@@ -156,29 +156,41 @@ func (r *route) returningTopics(topics []string) []string {
 	return slices.DeleteFunc(r.outgoingTopics(topics), r.isOfThirdCluster)
 }
 
-// mixedTopicsObstacle returns an obstacle for the topics that would take other clusters' records along on the way back. A
-// flow cannot tell the records of one topic apart.
-func (r *route) mixedTopicsObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
+// readMixedTopics returns those of the topics that third clusters write too, if a way back has new records in any of them.
+func (r *route) readMixedTopics(ctx context.Context, topics []string) ([]string, error) {
 	if !r.isWayBack() || r.isSourceLost() {
 		return nil, nil
 	}
-	ends, err := r.from.endsOfExisting(ctx, filter(r.returningTopics(topics), r.isMixed))
+	ends, err := r.from.endsOfExisting(ctx, r.mixedAmong(r.returningTopics(topics)))
 	q, hasNewRecords := returnFlowQuery(r.previous, ends)
 	if err != nil || !hasNewRecords {
 		return nil, err
 	}
+	return q.Topics, nil
+}
 
-	others := r.listThirdWritersOf(q.Topics)
+// mixedAmong returns those of the source topics that get records of third clusters under their own name.
+func (r *route) mixedAmong(topics []string) []string {
+	return filter(topics, func(topic string) bool { return r.isMixed(topic) })
+}
+
+// mixedTopicsObstacle returns an obstacle for the topics that would take other clusters' records along on the way back. A
+// flow cannot tell the records of one topic apart.
+func (r *route) mixedTopicsObstacle(mixed []string) []Obstacle {
+	if len(mixed) == 0 {
+		return nil
+	}
+	from, to, others := r.previous.To, r.previous.From, r.listThirdWritersOf(mixed)
 	return []Obstacle{{
 		ID:     MixedTopics,
 		Title:  "The way back would take records of other clusters along",
-		Topics: q.Topics,
-		Cause:  fmt.Sprintf("on %q, these topics get the records of %s too, and a flow cannot tell them apart", q.From, others),
-		Impact: fmt.Sprintf("The return flow would replicate them to %q, and the groups would consume them there.", q.To),
+		Topics: mixed,
+		Cause:  fmt.Sprintf("on %q, these topics get the records of %s too, and a flow cannot tell them apart", from, others),
+		Impact: fmt.Sprintf("The return flow would replicate them to %q, and the groups would consume them there.", to),
 		Fix: textFix("If those records must not reach %q, leave the groups on %q, or replicate with a transform that "+
-			"filters them out.", q.To, q.From),
+			"filters them out.", to, from),
 		IsAcceptable: true,
-	}}, nil
+	}}
 }
 
 func (r *route) isMixed(topic string) bool { return len(r.thirdWritersOf(topic)) > 0 }
@@ -190,7 +202,7 @@ func (r *route) listThirdWritersOf(topics []string) string {
 
 // mixedTopicsWarning returns a sentence to append to the fix that has a return flow replicate topics, or "".
 func (r *route) mixedTopicsWarning(topics []string) string {
-	mixed := filter(topics, r.isMixed)
+	mixed := r.mixedAmong(topics)
 	if len(mixed) == 0 {
 		return ""
 	}

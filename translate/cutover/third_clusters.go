@@ -5,28 +5,45 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// checkOtherFlows returns obstacles for what the move takes from third clusters: their records, or their part as a standby. A
-// failover cannot wait for them, and gets tasks afterwards instead.
-func (r *route) checkOtherFlows(ready *Readiness) (obstacles []Obstacle) {
-	model, topics := r.Session.ConfiguredModel(), r.withRoles(topicMoves(ready.plan))
+// checkOtherFlows returns obstacles for what the move takes from third clusters: their records, or their part as a standby.
+func (r *route) checkOtherFlows(found *checkResult) []Obstacle {
+	model, topics := r.configuredModel(), r.withRoles(topicMoves(found.plan))
 	if r.Drill != NoDrill || !model.HasThirdCluster() {
 		return nil
 	}
-	ready.otherFlows = history.OtherFlowsOf(model, r.direction(), topics)
-	moving := history.Set{Groups: ready.Groups, Topics: history.ProducedTopics(topics)}
-	for _, t := range history.FeedTasks(model, r.toInfo.Alias, moving, ready.otherFlows) {
-		if !r.isSourceLost() {
-			obstacles = append(obstacles, r.otherFlowObstacle(t))
-		} else if r.IsRehearsal {
-			ready.noteAs(NoteRehearsal, fmt.Sprintf("After a real failover, %q needs a flow from %q. The failover does not wait for that.", t.To, t.From))
-		}
+	found.otherFlows = history.OtherFlowsOf(model, r.direction(), topics)
+	moving := history.Set{Groups: found.Groups, Topics: history.ProducedTopics(topics)}
+	feeds := history.FeedTasks(model, r.toInfo.Alias, moving, found.otherFlows)
+	found.noteAs(NoteRehearsal, r.laterFeedNotes(feeds)...)
+	return r.otherFlowObstacles(feeds)
+}
+
+// configuredModel returns the enabled flows of the whole input, without facts about their clusters.
+func (r *route) configuredModel() *flow.Model { return r.Session.ConfiguredModel() }
+
+// otherFlowObstacles has an obstacle for each flow to a third cluster that must be set up before the move. A failover cannot wait
+// for them, and gets tasks afterwards instead.
+func (r *route) otherFlowObstacles(feeds []history.Task) []Obstacle {
+	if r.isSourceLost() {
+		return nil
 	}
-	return obstacles
+	return lists.Map(feeds, func(t history.Task) Obstacle { return r.otherFlowObstacle(t) })
+}
+
+// laterFeedNotes tell the rehearsal of a failover about the flows that third clusters will need.
+func (r *route) laterFeedNotes(feeds []history.Task) []string {
+	if !r.isSourceLost() || !r.IsRehearsal {
+		return nil
+	}
+	return lists.Map(feeds, func(t history.Task) string {
+		return fmt.Sprintf("After a real failover, %q needs a flow from %q. The failover does not wait for that.", t.To, t.From)
+	})
 }
 
 func (r *route) otherFlowObstacle(t history.Task) Obstacle {
@@ -55,12 +72,11 @@ func (r *route) otherFlowObstacle(t history.Task) Obstacle {
 
 // thirdClusterTasks returns what all recorded moves leave to do for third clusters.
 func (r *route) thirdClusterTasks(waves []*history.Wave) []Task {
-	d := history.Deployment{Model: r.Session.ConfiguredModel(), Listed: r.Session.ListedClusters(), Lost: r.unconnectedCluster()}
+	d := r.readDeployment()
 	tasks := r.withInstructions(history.ThirdClusterTasks(history.CurrentMoves(r.Store, waves), d), nil)
 	for i, t := range tasks {
 		if t.Kind == history.TaskUnlistCluster {
-			described, _ := r.Session.FindFlow(mm2.FlowID{Source: t.From, Target: t.To})
-			f := modelOf(described)
+			f := r.describedFlow(mm2.FlowID{Source: t.From, Target: t.To})
 			step := repair.UnlistClusterStep(repair.PropertiesFilePath(f), d.Listed, t.From)
 			tasks[i].Fix = finding.Fix{Mode: mm2.ModeDedicated, Steps: repair.RenderStepsOfMove(f, step)}
 		}
@@ -71,4 +87,15 @@ func (r *route) thirdClusterTasks(waves []*history.Wave) []Task {
 // unconnectedCluster returns the alias of one of the two clusters that is not contacted, or "".
 func (r *route) unconnectedCluster() string {
 	return lists.FindOrZero([]string{r.fromInfo.Alias, r.toInfo.Alias}, func(alias string) bool { return !r.isConnectedTo(alias) })
+}
+
+// readDeployment returns the clusters and flows of the whole input.
+func (r *route) readDeployment() history.Deployment {
+	return history.Deployment{Model: r.Session.ConfiguredModel(), Listed: r.Session.ListedClusters(), Lost: r.unconnectedCluster()}
+}
+
+// describedFlow returns a flow as the input describes it, whether it is enabled or not.
+func (r *route) describedFlow(id mm2.FlowID) *flow.Flow {
+	described, _ := r.Session.FindFlow(id)
+	return modelOf(described)
 }

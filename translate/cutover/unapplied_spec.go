@@ -8,22 +8,33 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// unappliedSpecObstacles returns an obstacle (a reason not to move) for each sign that the Strimzi operator has not
-// applied the KafkaMirrorMaker2 resource of a flow between the two clusters. A failover skips this check, because a
-// lost source itself makes a resource NotReady.
-func (r *route) unappliedSpecObstacles() (obstacles []Obstacle) {
+// unappliedSpec is a sign that the Strimzi operator has not applied the KafkaMirrorMaker2 resource of a flow.
+type unappliedSpec struct {
+	flow *flow.Flow
+	sign conf.UnappliedSpec
+}
+
+// readUnappliedSpecs returns those signs for the flows between the two clusters.
+func (r *route) readUnappliedSpecs() (specs []unappliedSpec) {
 	for _, f := range r.flowsBetweenClusters() {
 		for _, sign := range r.Session.UnappliedSpec(f) {
-			obstacles = append(obstacles, unappliedSpecObstacle(modelOf(f), sign))
+			specs = append(specs, unappliedSpec{flow: modelOf(f), sign: sign})
 		}
 	}
-	return obstacles
+	return specs
+}
+
+// unappliedSpecObstacles returns an obstacle for each sign that the Strimzi operator has not applied a resource. A failover skips
+// this check, because a lost source itself makes a resource NotReady.
+func unappliedSpecObstacles(specs []unappliedSpec) []Obstacle {
+	return lists.Map(specs, func(spec unappliedSpec) Obstacle { return unappliedSpecObstacle(spec.flow, spec.sign) })
 }
 
 // unappliedSpecObstacle describes the cause and the fix for one such sign: reconciliation is paused, the resource is

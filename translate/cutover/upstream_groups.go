@@ -13,19 +13,16 @@ import (
 )
 
 // upstreamGroupObstacles returns an obstacle if groups still run on a third cluster, and have no more on the source than the offsets
-// that MirrorMaker 2 syncs. That is so for new->dr before a migration from old to new.
-func (r *route) upstreamGroupObstacles(ctx context.Context, groups []string) []Obstacle {
-	unmoved := filter(groups, func(id string) bool {
-		return !r.history.HasMoved(id) && len(r.third().parts.On(r.fromInfo.Alias, id)) == 0
-	})
-	f := r.readFlowWithFeeders(ctx, sorted.Set(unmoved))
+// that MirrorMaker 2 syncs. That is so for new->dr before a migration from old to new. f is the move's flow in
+// a model with those into its source, or nil if there are none.
+func (r *route) upstreamGroupObstacles(groups []string, f *flow.Flow) []Obstacle {
 	if f == nil {
 		return nil
 	}
 	var ids, feeders []string
-	for _, id := range unmoved {
-		for _, in := range residence.ElsewhereOf(f, id).Feeders {
-			ids, feeders = append(ids, id), append(feeders, in.Name())
+	for _, id := range r.unmovedGroups(groups) {
+		for _, feeder := range residence.ElsewhereOf(f, id).Feeders {
+			ids, feeders = append(ids, id), append(feeders, feeder.Name())
 		}
 	}
 	if len(ids) == 0 {
@@ -71,4 +68,11 @@ func (r *route) readFlowWithFeeders(ctx context.Context, groups []string) *flow.
 		return nil
 	}
 	return flow.NewModel(snap).Flows[0]
+}
+
+// unmovedGroups returns, sorted, those of the groups that no move between any clusters has brought to the source.
+func (r *route) unmovedGroups(groups []string) []string {
+	return sorted.Set(filter(groups, func(id string) bool {
+		return !r.history.HasMoved(id) && len(r.third().parts.On(r.fromInfo.Alias, id)) == 0
+	}))
 }

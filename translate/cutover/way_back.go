@@ -77,14 +77,14 @@ func (w *WayBack) Count(state history.StepState) int {
 	return len(filter(w.Steps, func(s Step) bool { return s.State == state }))
 }
 
-// addWayBack sets s.WayBack if there is one, and marks the tasks that its steps carry out.
-func (s *Status) addWayBack(ctx context.Context, r *route, state history.PairState, remaining []history.Task) {
+// addWayBack sets status.WayBack if there is one, and marks the tasks that its steps carry out.
+func (r *route) addWayBack(ctx context.Context, status *Status, state history.PairState, remaining []history.Task) {
 	way := r.history.WayBack(state, remaining, r.readLocalFiles())
 	if way == nil {
 		return
 	}
 
-	s.WayBack = &WayBack{Home: way.Home, Standby: way.Standby, FailedOver: way.FailedOver, LeftBehind: way.LeftBehind}
+	status.WayBack = &WayBack{Home: way.Home, Standby: way.Standby, FailedOver: way.FailedOver, LeftBehind: way.LeftBehind}
 	for _, step := range way.Steps {
 		out := r.stepWithInstructions(ctx, step, state)
 		if step.Kind == history.StepMoveBack && step.State == history.StepToDo {
@@ -93,11 +93,11 @@ func (s *Status) addWayBack(ctx context.Context, r *route, state history.PairSta
 		if step.Kind == history.StepSaveLost && way.LeftBehind != nil {
 			out.ExportFaults = way.LeftBehind.ExportFaults
 		}
-		s.WayBack.Steps = append(s.WayBack.Steps, out)
-		for i, t := range s.Tasks {
+		status.WayBack.Steps = append(status.WayBack.Steps, out)
+		for i, t := range status.Tasks {
 			isSame := func(own history.Task) bool { return own.Kind == t.Kind && own.From == t.From }
 			if slices.ContainsFunc(step.Tasks, isSame) {
-				s.Tasks[i].Step = step.Kind
+				status.Tasks[i].Step = step.Kind
 			}
 		}
 	}
@@ -110,14 +110,13 @@ func (r *route) readLocalFiles() history.LocalFiles {
 		return history.LocalFiles{}
 	}
 
-	path, _ := r.keptStateFile()
+	path, saved := r.readKeptState()
 	files := history.LocalFiles{HasStateFile: path != "", ReadAt: r.Now()}
 	for _, dir := range []string{".", r.Store.Dir} { // in a pod, compare writes it into the history
 		if _, err := os.Stat(filepath.Join(dir, export)); err == nil {
 			files.HasExport = true
 		}
 	}
-	saved, _ := operations.ReadStateFile(path) // a file that cannot be read confirms nothing
 	if state := saved.Find(r.history.Home.String()); state != nil {
 		files.StateConfirmed = lastConfirmed(state, r.history.GroupsOn(r.history.Home.Source))
 	}
@@ -215,27 +214,10 @@ func (r *route) statusCommandWithWorker(f *flow.Flow) string {
 // turnaroundFix returns one change to MirrorMaker 2 that carries out all tasks of a step. If there is none, the fix has
 // no steps, and its text says why.
 func (r *route) turnaroundFix(ctx context.Context, step history.Step, state history.PairState) finding.Fix {
-	from, to := step.Arrival.To, step.Arrival.From
-	ends, _, err := r.clusterNamed(from).logEnds(ctx, intersect(step.Topics, state.Clusters[from].Topics))
+	change, hasStartOffsets, err := r.readTurnaround(ctx, step, state)
 	if err != nil {
 		return textFix("No change can be shown: %v.", err)
 	}
-	q, _ := returnFlowQuery(step.Arrival, ends)
-	q.Topics = step.Topics // including those that no producer has created yet
-	q.Brokers = r.pair.countBrokers()
-
-	change := repair.Turnaround{Flow: state.Flows[from], Opposite: state.Flows[to]}
-	if change.Topics, err = operations.PlanReturnFlow(ctx, r.Session, q); err != nil {
-		return textFix("No change can be shown: %v.", err)
-	}
-	if step.Kind == history.StepReplicateBack {
-		left, _, err := r.clusterNamed(to).logEnds(ctx, intersect(step.Topics, state.Clusters[to].Topics))
-		if err != nil {
-			return textFix("No change can be shown: %v.", err)
-		}
-		change.LeftBehind = byPartition(left)
-	}
-	change.NeedsFollow = step.Kind != history.StepReplicateBack && r.Store.IsFollowed()
 	for _, t := range step.Tasks {
 		switch t.Kind {
 		case history.TaskExcludeGroups:
@@ -251,7 +233,7 @@ func (r *route) turnaroundFix(ctx context.Context, step history.Step, state hist
 	if step.Kind == history.StepReplicateBack {
 		fix.Text = strings.TrimSpace(fix.Text + r.leadingBack(step.Arrival).mixedTopicsWarning(change.Topics.Missing))
 	}
-	if len(q.StartOffsets) > 0 && len(change.Topics.Missing) > 0 {
+	if hasStartOffsets && len(change.Topics.Missing) > 0 {
 		fix.Text = strings.TrimSpace(fix.Text + earlyWritesWarning(step.Arrival))
 	}
 	return fix
@@ -306,16 +288,52 @@ func (p pair) countBrokers() map[string]int {
 	return brokers
 }
 
-// WriteScripts writes a script into dir for each step whose fix needs one. The WayBack may be nil.
-func (w *WayBack) WriteScripts(dir string) {
+// WriteWayBackScripts writes a script into dir for each step whose fix needs one. The WayBack may be nil.
+func WriteWayBackScripts(dir string, w *WayBack) {
 	if w == nil {
 		return
 	}
-	writer := scriptWriter{dir, map[string]int{}}
+	writer := scriptWriter{dir: dir, uses: map[string]int{}}
 	for i := range w.Steps {
 		if s := &w.Steps[i]; s.Fix.NeedsScript() {
 			purpose := fmt.Sprintf("Takes step %d of the way back from %q to %q", i+1, w.Standby, w.Home)
 			s.FixScript = writer.write(scriptName(string(s.Kind), w.Home, w.Standby), purpose, &s.Fix)
 		}
 	}
+}
+
+// readKeptState returns the state file for the next failover. One that cannot be read shows nothing.
+func (r *route) readKeptState() (path string, saved statefile.Flows) {
+	path, _ = r.keptStateFile()
+	saved, _ = operations.ReadStateFile(path)
+	return path, saved
+}
+
+// readTurnaround returns the topics and offsets with which the flows change for a step of the way back. hasStartOffsets is set
+// if a topic does not return from its start.
+func (r *route) readTurnaround(
+	ctx context.Context, step history.Step, state history.PairState,
+) (change repair.Turnaround, hasStartOffsets bool, _ error) {
+	from, to := step.Arrival.To, step.Arrival.From
+	ends, _, err := r.clusterNamed(from).logEnds(ctx, intersect(step.Topics, state.Clusters[from].Topics))
+	if err != nil {
+		return change, false, err
+	}
+	q, _ := returnFlowQuery(step.Arrival, ends)
+	q.Topics = step.Topics // including those that no producer has created yet
+	q.Brokers = r.pair.countBrokers()
+
+	change = repair.Turnaround{Flow: state.Flows[from], Opposite: state.Flows[to]}
+	if change.Topics, err = operations.PlanReturnFlow(ctx, r.Session, q); err != nil {
+		return change, false, err
+	}
+	if step.Kind == history.StepReplicateBack {
+		left, _, err := r.clusterNamed(to).logEnds(ctx, intersect(step.Topics, state.Clusters[to].Topics))
+		if err != nil {
+			return change, false, err
+		}
+		change.LeftBehind = byPartition(left)
+	}
+	change.NeedsFollow = step.Kind != history.StepReplicateBack && r.Store.IsFollowed()
+	return change, len(q.StartOffsets) > 0, nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -16,36 +17,61 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// verification compares the committed offsets on the target with a plan.
+type verification struct {
+	*apply.Verification
+	thirdClusterCommits map[groupPartition]thirdClusterCommit
+}
+
 // verify compares the committed offsets on the target with the plan, and fails if any cannot be read. If offsets have
 // changed, it also reads MirrorMaker 2's checkpoints to find the cause. It skips that step if all changed groups are in
 // known, the sorted list of those already reported.
-func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*apply.Verification, error) {
-	r.thirdClusterCommits = nil
-	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
+func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (v verification, err error) {
+	v.Verification, err = r.readWrittenOffsets(ctx, p)
 	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 {
-		// Only the checkpoints show whether MirrorMaker 2 did it.
-		s := r.sessionFor(r.move.GroupIDs())
-		defer s.Close()
-		v, err = (&operations.Executor{Session: s}).Verify(ctx, p, 0)
+		v.Verification, err = r.readWrittenOffsetsWithCauses(ctx, p, r.move.GroupIDs())
 	}
-
 	switch {
 	case err != nil:
-		return nil, r.to.wrapReadError(err)
+		return v, r.to.wrapReadError(err)
 	case v.Refusal != nil:
-		return nil, r.to.wrapReadError(errors.New(v.Refusal.Reason))
+		return v, r.to.wrapReadError(errors.New(v.Refusal.Reason))
 	}
-	if err := r.findThirdClusterCommits(ctx, p, v); err != nil {
-		return nil, r.to.wrapReadError(err)
+
+	if v.thirdClusterCommits, err = r.findThirdClusterCommits(ctx, p, v.Verification); err != nil {
+		return v, r.to.wrapReadError(err)
 	}
 	for _, g := range v.Groups {
 		for _, partition := range g.Partitions {
 			if partition.Verdict == apply.VerdictUnreadable {
-				return nil, r.to.wrapReadError(fmt.Errorf("group %s: %s", g.Group, partition.Reason))
+				return v, r.to.wrapReadError(fmt.Errorf("group %s: %s", g.Group, partition.Reason))
 			}
 		}
 	}
 	return v, nil
+}
+
+// readWrittenOffsets compares the committed offsets on the target with a plan.
+func (r *route) readWrittenOffsets(ctx context.Context, p *plan.Plan) (*apply.Verification, error) {
+	return apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
+}
+
+// readWrittenOffsetsWithCauses also reads the groups' checkpoints, which alone show whether MirrorMaker 2 has changed an offset.
+func (r *route) readWrittenOffsetsWithCauses(ctx context.Context, p *plan.Plan, groups []string) (*apply.Verification, error) {
+	fork := r.sessionFor(groups)
+	defer fork.Close()
+	return (&operations.Executor{Session: fork}).Verify(ctx, p, 0)
+}
+
+// readAllFlows reads some groups along every selected flow of the input, also those of third clusters.
+func (r *route) readAllFlows(ctx context.Context, groups []string) (*flow.Model, error) {
+	fork := r.sessionFor(groups)
+	defer fork.Close()
+	snap, err := fork.TakeSnapshot(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return flow.NewModel(snap), nil
 }
 
 // appliedPlan returns the plan that the move has written.
@@ -64,7 +90,7 @@ func (r *runner) changedSinceWrite(ctx context.Context) (groups []string, reason
 	if err != nil {
 		return nil, "", err
 	}
-	r.recordCommitting(v)
+	r.recordCommitting(v.Verification)
 	groups, reason = r.changedOffsets(stored.Plan, v, nil)
 	return sorted.Set(groups), reason, nil
 }
@@ -81,7 +107,7 @@ func isAbovePlan(partition apply.PartitionVerification) bool {
 // maySyncUndoWrite), and reports whether it tried. It tries once for each group, and only in the run that wrote the
 // offsets. It returns no error: after a failure the offsets still differ from the plan, which is then recorded as an
 // incident.
-func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Verification, known []string) (hasTried bool) {
+func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v verification, known []string) (hasTried bool) {
 	changed, _ := r.changedOffsets(p, v, known)
 	var lowered []string
 	for _, g := range v.Groups {
@@ -119,8 +145,8 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 // changedOffsets returns the groups whose target offsets differ from the plan, and the reason for the first. It skips
 // groups that have resumed, and those in known, which were already reported. It also ignores an offset that MirrorMaker
 // 2 has advanced, if the plan found that harmless.
-func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []string) (groups []string, reason string) {
-	if v == nil {
+func (r *runner) changedOffsets(p *plan.Plan, v verification, known []string) (groups []string, reason string) {
+	if v.Verification == nil {
 		return nil, ""
 	}
 	mayBeRaised := r.groupsThatSyncMayRaise(p)
@@ -130,7 +156,7 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 			continue
 		}
 		for _, partition := range g.Partitions {
-			commit, isOfThirdCluster := r.thirdClusterCommits[verifiedAt(g.Group, partition)]
+			commit, isOfThirdCluster := v.thirdClusterCommits[verifiedAt(g.Group, partition)]
 			switch {
 			case commit.maySkip && !r.move.IsDrill():
 				groups, reason = append(groups, g.Group), cmp.Or(reason, partition.Reason)

@@ -77,7 +77,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		return o.noWavesError()
 	}
 	cutover.WriteTaskScripts(q.Store.Dir, status.Tasks)
-	status.WayBack.WriteScripts(q.Store.Dir)
+	cutover.WriteWayBackScripts(q.Store.Dir, status.WayBack)
 	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
 			return term.WriteIndentedJSON(output.WithVerdict(w, render.StatusVerdict(status)), status)
