@@ -8,7 +8,7 @@ install gcc gcc libc6-dev
 export GORACE=atexit_sleep_ms=10
 packages=(./cmd ./cmd/scripts)
 if [ "$part" -eq 1 ]; then
-  packages=(./cmd/internal/... ./diagnose/watch ./translate/{apply,compare/...,cutover,fetch,follow,history,operations}
+  packages=(./cmd/internal/... ./diagnose/watch ./translate/{apply,compare/...,cutover/...,fetch,follow,history,operations}
     ./internal/{demo,input,kube,security,serialqueue,session,collect,snapshot/logs,wire} ./fixtures/simulation/network)
 fi
 CGO_ENABLED=1 go test -race -short -parallel "$(nproc)" -timeout 0 "${packages[@]}"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -53,17 +53,6 @@ var namedObstacles = []string{
 	MixedTopics, NotOnSource,
 }
 
-// statements are what the operator says with --accept about things that cannot be observed, as the report records them.
-var statements = []struct{ id, title, cause string }{
-	{AcceptStartAtEnd, "Partitions without a commit start at the end", "the operator chose so"},
-	{AcceptKeepOffsets, "The groups have consumed up to their offsets on the target", "the operator said so"},
-	{plan.AcceptOriginsDeleted, "Records that the source has deleted need no proof", "the operator chose so"},
-	{plan.AcceptStaleEpoch, "The consumers commit stale leader epochs", "the operator said so"},
-	{plan.AcceptReadLeftBehind, "The groups start before the records that the failover left behind", "the operator chose so"},
-	{plan.AcceptPassLeftBehind, "The groups skip the records that the failover left behind", "the operator chose so"},
-	{AcceptResumed, "The groups run on the target", "the operator said so"},
-}
-
 // ParseObstacleID validates a value of --accept and returns its ID. It ignores case, and takes a finding code with or
 // without its prefix: both "120" and "mm2d-120" return "MM2D-120".
 func ParseObstacleID(text string) (string, error) {
@@ -90,14 +79,8 @@ func similarIDs(text string) []string {
 	return finding.SimilarNames(namedObstacles, text)
 }
 
-// opposites has the values of --accept with which a later run of a move takes back an earlier one's.
-var opposites = map[string]string{
-	plan.AcceptReadLeftBehind: plan.AcceptPassLeftBehind,
-	plan.AcceptPassLeftBehind: plan.AcceptReadLeftBehind,
-}
-
-// isTakenBack reports whether this run's flags overrule what an earlier run of the move has accepted.
-func (r *route) isTakenBack(o history.Obstacle) bool {
-	opposite, hasOpposite := opposites[o.ID]
-	return hasOpposite && slices.Contains(r.Accept, opposite)
+// Options lists the options of offset translation that the cutover commands also have as flags.
+var Options = []option.Option{
+	option.Group, option.Topic, option.State, option.MM2Version, option.Accept, option.Fallback, option.AllowRewind,
+	option.AllowSkip, option.RequireProof, option.MaxDuplicates, option.IgnoreTargetOnly, option.ReadBudget,
 }

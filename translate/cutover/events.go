@@ -30,7 +30,7 @@ const (
 	EventAnswered  EventKind = "answered"  // the run has only recorded a replay, or that it is declined
 )
 
-// Event reports the progress of a move. Its pointers are valid only during the call of Run.Report.
+// Event reports the progress of a move. Its pointers are valid only during the call that reports it.
 type Event struct {
 	Time      time.Time         `json:"time"`
 	Kind      EventKind         `json:"event"`
@@ -88,11 +88,19 @@ type Wait struct {
 	IsForTest bool     `json:"test,omitempty"`    // the consumers are those of a drill
 }
 
-// unreadableClusterWait returns the Wait for a failed read, with any passwords in the error's URLs masked.
-func unreadableClusterWait(err error) Wait {
+// UnreadableClusterWait returns the Wait for a failed read, with any passwords in the error's URLs masked.
+func UnreadableClusterWait(err error) Wait {
 	w := Wait{Kind: WaitCluster, Detail: secret.MaskLogins(err.Error())}
-	if alias := unreadableCluster(err); alias != "" {
+	if alias := UnreadableCluster(err); alias != "" {
 		w.Names = []string{alias}
 	}
 	return w
+}
+
+// Precautions are what the operator must know before confirming a failover.
+type Precautions struct {
+	FlowToStop string `json:"flowToStop,omitempty"` // empty if it is seen to be stopped, or there is none
+	StaleState string `json:"staleState,omitempty"` // a warning, if the state file is from before the last move
+	// StopTask has the commands that stop the flow on Connect, or is nil. JSON has it in the event EventRemaining.
+	StopTask *Task `json:"-"`
 }

@@ -3,6 +3,8 @@ package cutover
 import (
 	"fmt"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
 )
 
 // NoteKind marks a note that a screen can leave out where it would change no decision. Most notes are plain.
@@ -15,22 +17,24 @@ const (
 	NoteResumingFlow          // it asks for an action, and is soon out of date
 )
 
-func (r *Readiness) note(notes ...string) { r.Notes = append(r.Notes, notes...) }
+// AddNotes appends plain notes.
+func (r *Readiness) AddNotes(notes ...string) { r.Notes = append(r.Notes, notes...) }
 
-func (r *Readiness) notef(format string, args ...any) { r.note(fmt.Sprintf(format, args...)) }
+// AddNotef appends one plain note.
+func (r *Readiness) AddNotef(format string, args ...any) { r.AddNotes(fmt.Sprintf(format, args...)) }
 
-// noteAs appends notes that a screen can leave out by their kind.
-func (r *Readiness) noteAs(kind NoteKind, notes ...string) {
+// AddNotesAs appends notes that a screen can leave out by their kind.
+func (r *Readiness) AddNotesAs(kind NoteKind, notes ...string) {
 	if r.noteKinds == nil {
 		r.noteKinds = map[string]NoteKind{}
 	}
 	for _, note := range notes {
 		r.noteKinds[note] = kind
 	}
-	r.note(notes...)
+	r.AddNotes(notes...)
 }
 
 // NotesExcept returns the notes that have none of the given kinds.
 func (r *Readiness) NotesExcept(kinds ...NoteKind) []string {
-	return filter(r.Notes, func(note string) bool { return !slices.Contains(kinds, r.noteKinds[note]) })
+	return nameset.Filter(r.Notes, func(note string) bool { return !slices.Contains(kinds, r.noteKinds[note]) })
 }

@@ -1,13 +1,13 @@
 package cutover
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -91,7 +91,7 @@ func (r *Readiness) BlockedGroups() (blocked []string) {
 		}
 		blocked = append(blocked, o.Groups...)
 	}
-	blocked = intersect(sorted.Set(append(blocked, r.RefusedGroups...)), r.Groups)
+	blocked = nameset.Intersect(sorted.Set(append(blocked, r.RefusedGroups...)), r.Groups)
 	if len(blocked) == len(r.Groups) {
 		return nil
 	}
@@ -106,47 +106,4 @@ type FailoverCost struct {
 	Unreplicated   *finding.CountRange `json:"unreplicated,omitempty"`
 	// Headline is Text without its reasons. It is empty if all groups would resume, or Text names a loss.
 	Headline string `json:"-"`
-}
-
-// newReadiness returns the report of "cutover check" with only its header filled in. It has no groups, topics or
-// verdict yet.
-func (r *route) newReadiness(now time.Time) *Readiness {
-	return &Readiness{
-		SchemaVersion: SchemaVersion,
-		Tool:          r.Planning.Tool,
-		Command:       "cutover check",
-		Time:          now.UTC(),
-		From:          r.fromInfo,
-		To:            r.toInfo,
-		Set:           history.Set{Groups: []string{}, Topics: []string{}},
-		LinkedSets:    []history.Set{},
-		FreeName:      r.freeName("wave"),
-
-		IsConsumersOnly: r.wave.IsConsumersOnly,
-		IsDrill:         r.Drill != NoDrill,
-	}
-}
-
-// setVerdict sorts the obstacles into remaining, accepted and unavoidable ones, and sets the verdict. That is Ready if none
-// remains, Unknown if all that remain are things that could not be checked, and otherwise NotReady.
-func (r *route) setVerdict(ready *Readiness, obstacles []Obstacle) {
-	ready.Obstacles, ready.Accepted = splitAccepted(r.obstaclesOfDrill(obstacles), r.acceptedIDs())
-	if ready.From.Lost {
-		ready.Obstacles, ready.Unavoidable = splitAccepted(ready.Obstacles, []string{MissingRecords, UnreplicatedTopics})
-	}
-	// An empty list must be [] in JSON, not null.
-	ready.Notes = append([]string{}, ready.Notes...)
-	for _, o := range ready.Obstacles {
-		ready.FlowToCreate = cmp.Or(ready.FlowToCreate, o.FlowToCreate)
-	}
-
-	// Proven obstacles are sorted first, so if the first is unknown, all are.
-	switch {
-	case len(ready.Obstacles) == 0:
-		ready.Verdict = Ready
-	case ready.Obstacles[0].IsUnknown:
-		ready.Verdict = Unknown
-	default:
-		ready.Verdict = NotReady
-	}
 }

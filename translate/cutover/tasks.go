@@ -2,7 +2,7 @@ package cutover
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -36,34 +36,20 @@ type Task struct {
 	Step history.StepKind `json:"step,omitempty"`
 }
 
-// withInstructions converts the history's tasks, which hold only data, into Tasks with the command lines and the
-// changes to MirrorMaker 2 that carry them out.
-func (r *route) withInstructions(remaining []history.Task, flows history.FlowsBySource) (tasks []Task) {
-	for _, t := range remaining {
-		task := Task{
-			Kind:                  t.Kind,
-			From:                  t.From,
-			To:                    t.To,
-			Wave:                  t.Wave,
-			Groups:                t.Groups,
-			Topics:                t.Topics,
-			Command:               r.taskCommand(t),
-			BackCommand:           r.moveCommand(t.Back),
-			Fix:                   taskFix(t, flows[t.From]),
-			OldTaskSeconds:        t.OldTaskSeconds,
-			ReplicatesLostRecords: t.ReplicatesLostRecords,
-		}
-		if f := flows[t.From]; f != nil {
-			task.RenamesTopics = f.EffectiveReplicationPolicy().Kind == mm2.PolicyDefault
-		}
-		if t.LeftBehind != nil {
-			task.Replay = r.replayOf(t, flows)
-		}
-		if t.Failure != nil {
-			task.Failure = t.Failure.ConnectorClass + ": " + t.Failure.Message
-		}
-		tasks = append(tasks, task)
-	}
-	deferSecondGroupsExcludeEdit(tasks)
-	return tasks
+// AwaitRestartAdvice is for a change that mm2.properties has, and the running tasks lack. A process that is starting
+// cannot be told from one that was never restarted, because it first runs with its old settings.
+const AwaitRestartAdvice = "The file has the settings, but MirrorMaker 2 does not run with them yet. If you have just " +
+	"started it, wait: that can take a few minutes. Otherwise start or restart it."
+
+// Replay says how to give groups the records that they have passed in a failback. mm2doctor produces no records, so the
+// operator does that, and then ticks the step off.
+type Replay struct {
+	*snapshot.LeftBehind
+	// ExportCommand is set unless all those records are saved, or a later failover has taken place. The command would then
+	// replace that failover's export.
+	ExportCommand string `json:"exportCommand,omitempty"`
+	// CompactedTopics are those in which a replayed record may replace a newer value of its key.
+	CompactedTopics []string `json:"compactedTopics,omitempty"`
+	DoneCommand     string   `json:"doneCommand"`
+	DeclineCommand  string   `json:"declineCommand"`
 }

@@ -41,7 +41,7 @@ type ClusterState struct {
 // RemainingTasks returns what is left to do, with the required tasks before the optional ones. It reads no file and
 // no cluster.
 //
-// It returns neither TaskEndLoop nor TaskPreventLoop. Those need a diagnosis of the running flows, so cutover/loops.go
+// It returns neither TaskEndLoop nor TaskPreventLoop. Those need a diagnosis of the running flows, so cutover/status
 // makes them. If pair.HasLoop is set, the tasks that are unsafe in a loop are left out.
 //
 // For example, after all groups have moved from a to b, the flow a->b must exclude them (TaskExcludeGroups). The

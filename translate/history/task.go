@@ -41,8 +41,8 @@ type Task struct {
 //   - a function that makes the task, which RemainingTasks calls at the task's place in the order;
 //   - an entry in IsOptional if a move is finished without it, or in isUnsafeInLoop if a loop must end first;
 //   - an entry in precedesWayBack, if it is required and the way back from a failover stays right beside it;
-//   - its fix in cutover/flow_fixes.go, if it changes MirrorMaker 2;
-//   - its command in cutover/commands.go, if that is not the move in Task.Forward;
+//   - its fix in cutover/internal/advice/fixes.go, if it changes MirrorMaker 2;
+//   - its command in cutover/internal/advice/commands.go, if that is not the move in Task.Forward;
 //   - its sentences in cutover/render/task_wording.go. In that package, tasks.go and status.go single out some kinds.
 type TaskKind string
 

@@ -13,7 +13,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/check"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/fixscript"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/request"
 )
 
 // waveArgs returns the flags with which a suggested command selects the same groups and topics, and plans them in the
@@ -67,11 +70,11 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 		return err
 	}
 	defer q.Session.Close()
-	x, err := cutover.Check(ctx, q)
+	x, err := check.Run(ctx, q)
 	if err != nil {
 		return o.explainUnknownGroup(ctx, q, err)
 	}
-	cutover.WriteObstacleScripts(q.Store.Dir, x, "")
+	fixscript.WriteForObstacles(q.Store.Dir, x, "")
 	if err := output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
 			return term.WriteIndentedJSON(w, x)
@@ -87,7 +90,7 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 
 // explainUnknownGroup replaces a usage error with the message that all commands have for a --group that does not exist,
 // if there is such a group.
-func (o *cutoverOptions) explainUnknownGroup(ctx context.Context, q cutover.Request, err error) error {
+func (o *cutoverOptions) explainUnknownGroup(ctx context.Context, q request.Request, err error) error {
 	if err == nil || exit.CodeOf(err) != exit.Usage || o.SourceLost {
 		return err
 	}

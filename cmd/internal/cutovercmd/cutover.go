@@ -22,6 +22,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/request"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -125,9 +126,9 @@ func (o *cutoverOptions) acceptedIDs() (ids []string, _ error) {
 	return ids, nil
 }
 
-// request converts the flags to a cutover.Request and opens its session, which the caller must close.
-func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
-	q = cutover.Request{Store: o.History.Store, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
+// request converts the flags to a request.Request and opens its session, which the caller must close.
+func (o *cutoverOptions) request(ctx context.Context) (q request.Request, err error) {
+	q = request.Request{Store: o.History.Store, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
 		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine, DiagnoseCommand: o.diagnoseCommandLine,
 		CheckCommand: o.checkCommandLine,
 		Selection:    history.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
@@ -172,7 +173,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 
 // openForWave opens a session that reads all groups and topics, regardless of --group and --topic, because groups
 // outside the wave may consume the wave's topics.
-func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (s *session.Session, err error) {
+func (o *cutoverOptions) openForWave(ctx context.Context, q request.Request) (s *session.Session, err error) {
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
 	t.IsFailback = true // groups may have to leave a cluster from which no flow replicates

@@ -28,7 +28,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/move"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/request"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -177,7 +179,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	if isJSON {
 		list.IsJSON, list.Out = true, events
 	}
-	run := cutover.Run{Request: q, Name: name, Operator: operatorName(), Quiet: o.QuietPeriod, Poll: min(time.Second, o.QuietPeriod/4),
+	run := move.Run{Request: q, Name: name, Operator: operatorName(), Quiet: o.QuietPeriod, Poll: min(time.Second, o.QuietPeriod/4),
 		DryRun: o.DryRun, NoWait: o.NoWait, NoComparison: o.NoComparison, BeforeWrite: cli.IgnoreClosedPipe}
 	run.Report = func(e cutover.Event) {
 		if list.Print(e); o.afterEvent != nil {
@@ -200,7 +202,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	return runExitError(ctx, wave, err, o.Streams.FirstWriteError())
 }
 
-func (o *cutoverRunOptions) requestRun(ctx context.Context, name string, drill cutover.DrillStep) (cutover.Request, error) {
+func (o *cutoverRunOptions) requestRun(ctx context.Context, name string, drill cutover.DrillStep) (request.Request, error) {
 	if o.SourceLost && drill == cutover.NoDrill && len(o.Flows) == 0 && !o.Reverse {
 		return o.requestFailover(ctx, name)
 	}
@@ -208,7 +210,7 @@ func (o *cutoverRunOptions) requestRun(ctx context.Context, name string, drill c
 }
 
 // askForRelease comes before the check of a failover that has only checkpoints, where the release would be an obstacle.
-func (o *cutoverRunOptions) askForRelease(ctx context.Context, q cutover.Request) error {
+func (o *cutoverRunOptions) askForRelease(ctx context.Context, q request.Request) error {
 	o.IsInteractive = !o.Yes
 	if q.State != nil || o.Reverse || !o.MayAskForRelease(q.Session) {
 		return nil
@@ -251,7 +253,7 @@ func (o *cutoverRunOptions) verdict(wave *history.Wave, err error) string {
 }
 
 // rerunCommandLine returns the command line of this run with one more input, which has the opposite flow.
-func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q cutover.Request) string {
+func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q request.Request) string {
 	again := *o.cutoverOptions
 	reminder := ""
 	if o.HasInputsFromSettings() { // an argument would replace them

@@ -15,13 +15,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/task"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/request"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // requestFailover is request for a failover without --flow. With a third cluster, the state file does not say where the groups
 // should go: it also has flows for records only, and flows that have been replaced.
-func (o *cutoverRunOptions) requestFailover(ctx context.Context, name string) (cutover.Request, error) {
+func (o *cutoverRunOptions) requestFailover(ctx context.Context, name string) (request.Request, error) {
 	waves, _ := o.History.Store.Waves() // the run reports an error
 	given := *o.cutoverOptions
 	q, err := o.request(ctx)

@@ -15,8 +15,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/fixscript"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/request"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/status"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -58,7 +60,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	if len(o.Groups)+len(o.Topics) > 0 {
 		return problem.Usagef("status lists all groups: omit --group and --topic")
 	}
-	q := cutover.Request{Store: o.History.Store, RunCommand: o.waveCommandLine}
+	q := request.Request{Store: o.History.Store, RunCommand: o.waveCommandLine}
 	hasOnlyClientFile := o.TargetConfig != "" && o.DeploymentOfLastFailover() != nil
 	if q.Planning.Tool = cli.Tool(); o.NamesClusters() || hasOnlyClientFile {
 		if q, err = o.requestStatus(ctx); err != nil {
@@ -69,34 +71,34 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		q.WatchCommand = func(flags ...string) string { return o.otherCommandLine("watch", flags) }
 		q.StatusCommand = o.statusCommandLine
 	}
-	status, err := cutover.ReadStatus(ctx, q)
+	report, err := status.Read(ctx, q)
 	if err != nil {
 		return err
 	}
-	if !status.IsLive && len(status.Groups) == 0 {
+	if !report.IsLive && len(report.Groups) == 0 {
 		return o.noWavesError()
 	}
-	cutover.WriteTaskScripts(q.Store.Dir, status.Tasks)
-	cutover.WriteWayBackScripts(q.Store.Dir, status.WayBack)
+	fixscript.WriteForTasks(q.Store.Dir, report.Tasks)
+	fixscript.WriteForWayBack(q.Store.Dir, report.WayBack)
 	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
-			return term.WriteIndentedJSON(output.WithVerdict(w, render.StatusVerdict(status)), status)
+			return term.WriteIndentedJSON(output.WithVerdict(w, render.StatusVerdict(report)), report)
 		}
-		return render.WriteStatus(w, status, o.renderOptions(screen))
+		return render.WriteStatus(w, report, o.renderOptions(screen))
 	})
 	switch {
 	case err != nil:
 		return err
-	case status.NeedsAttention():
+	case report.NeedsAttention():
 		return exit.With(exit.Finding)
-	case len(status.ReadErrors) > 0:
+	case len(report.ReadErrors) > 0:
 		return exit.With(exit.Incomplete)
 	}
 	return nil
 }
 
 // requestStatus is request, but also takes a --flow that only the history has, as when that flow's worker is down and others answer.
-func (o *cutoverOptions) requestStatus(ctx context.Context) (cutover.Request, error) {
+func (o *cutoverOptions) requestStatus(ctx context.Context) (request.Request, error) {
 	q, err := o.request(ctx)
 	if exit.CodeOf(err) != exit.Usage || len(o.Flows) != 1 {
 		return q, err

@@ -10,11 +10,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/request"
 )
 
 // completeStrimziInput makes a request read the flow in the opposite direction, for which Strimzi needs a second resource.
-func (o *cutoverOptions) completeStrimziInput(q *cutover.Request) {
+func (o *cutoverOptions) completeStrimziInput(q *request.Request) {
 	flows := q.Session.Flows()
 	usesStrimzi := slices.ContainsFunc(flows, func(f snapshot.Flow) bool { return f.Resource != nil })
 	if !usesStrimzi || !q.Session.IsLive() || o.SourceLost {

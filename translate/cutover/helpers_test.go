@@ -1,0 +1,5 @@
+package cutover
+
+import "strings"
+
+func words(text string) []string { return strings.Fields(text) }

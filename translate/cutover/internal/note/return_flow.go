@@ -1,0 +1,3 @@
+package note
+
+const LaterReturnFlow = "This move also needs a return flow. Its steps are shown once the resource is applied."

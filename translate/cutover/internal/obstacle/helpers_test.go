@@ -1,0 +1,5 @@
+package obstacle
+
+import "strings"
+
+func words(text string) []string { return strings.Fields(text) }

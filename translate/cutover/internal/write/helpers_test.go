@@ -1,0 +1,27 @@
+package write
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/testwaves"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/record"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/situation"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+func words(text string) []string { return strings.Fields(text) }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// runOf returns the situation and the progress of a run that continues the move of w from a to b.
+func runOf(w *history.Wave) (*situation.Situation, *record.Recorder) {
+	s := &situation.Situation{Wave: w, History: testwaves.History(w)}
+	s.From, s.To = w.LastMove().From, w.LastMove().To
+	return s, &record.Recorder{Now: testwaves.Now, Wave: w, Move: w.LastMove()}
+}
