@@ -1,6 +1,7 @@
 package obstacle
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +12,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/situation"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // securedCluster takes ACLs as "USER OPERATION RESOURCE NAME [HOST]". A name that ends with ~ is a prefix, and !USER makes a DENY.
@@ -281,6 +284,30 @@ func BenchmarkApplicationACLs(b *testing.B) {
 	for b.Loop() {
 		if ready := checkACLs(apps, source, target); summarizeACLs(ready) != "app-000[app-000][]" {
 			b.Fatal(summarizeACLs(ready))
+		}
+	}
+}
+
+func TestUncheckedAccessIsANote(t *testing.T) {
+	target := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{securedCluster("b")}}).Clusters["b"]
+	for name, c := range map[string]struct {
+		facts *situation.Access
+		want  outcome
+		note  string
+	}{
+		"no authorizer": {},
+		"a lost source": {&situation.Access{Target: target}, outcome{}, `no state file has the ACLs of "a"`},
+		"no answer":     {&situation.Access{Target: target, OwnAccessError: errors.New("timed out")}, outcome{}, `"b": timed out`},
+		"denied": {
+			&situation.Access{Target: target, DeniedGroups: words("billing")},
+			outcome{"commit-denied[billing][]", "lacks READ"},
+			"were not checked",
+		},
+	} {
+		got := OfAccess(aToB(), c.facts, words("billing"), &plan.Plan{}, &situation.SourceView{})
+		c.want.check(t, name, got.Obstacles)
+		if !strings.Contains(strings.Join(got.Notes, "\n"), c.note) || got.HasUnchecked != (c.note != "") {
+			t.Errorf("%s: %+v", name, got)
 		}
 	}
 }

@@ -1,0 +1,43 @@
+package obstacle
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/feed"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/ofplan"
+)
+
+func TestFeed(t *testing.T) {
+	changeWith := func(edit func(*feed.Change)) *feed.Change {
+		described := []snapshot.Flow{flowOf(t, "a->b"), flowOf(t, "b->a"), flowOf(t, "c->b")}
+		all := flow.NewModel(&snapshot.Snapshot{Flows: described}).Flows
+		c := &feed.Change{Feed: repair.NewFeed(all[0], all[1], all[2]), EarlierSource: "c"}
+		c.Topics.Missing = words("orders")
+		edit(c)
+		return c
+	}
+	startsLate := func(quality ofplan.EndQuality) func(*feed.Change) {
+		return func(c *feed.Change) {
+			c.Topics.StartOffsets = map[kafka.TopicPartition]int64{{Topic: "orders"}: 40}
+			c.Starts = feed.Starts{"orders": {Offsets: []int64{40}, Present: 40, Quality: quality}}
+		}
+	}
+	unfed, twice := codes.TopicNotReplicated.String()+"[][orders]", codes.RecordsArriveTwice.String()+"[][orders]"
+	for name, c := range map[string]struct {
+		change *feed.Change
+		want   outcome
+	}{
+		"no change":         {nil, outcome{}},
+		"a new name":        {changeWith(func(*feed.Change) {}), outcome{unfed + "!", `"b" has had these topics from c->b`}},
+		"the flow runs":     {changeWith(func(c *feed.Change) { c.Running = c.Topics.Flow }), outcome{unfed, "gets no records"}},
+		"the same name":     {changeWith(startsLate(ofplan.ExactEnd)), outcome{twice + "!", "up to 40 records a second time"}},
+		"an unproved start": {changeWith(startsLate(ofplan.LowerBound)), outcome{twice + "!", "some may arrive twice"}},
+	} {
+		c.want.check(t, name, Feed(aToB(), c.change))
+	}
+}
