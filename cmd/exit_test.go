@@ -32,7 +32,7 @@ func run(args ...string) (exitCode int, out, errs string) {
 
 // A finding at or above --fail-on takes precedence over an unknown status.
 func TestExitCodePrecedence(t *testing.T) {
-	of := func(link string, codes ...finding.Finding) *finding.Report {
+	of := func(link finding.StageState, codes ...finding.Finding) *finding.Report {
 		return &finding.Report{Flows: []finding.FlowInfo{{}}, Stages: []finding.StageStatus{{Status: link}}, Findings: codes}
 	}
 	fault := finding.Finding{Code: finding.Code(302), Severity: finding.Error}

@@ -22,11 +22,7 @@ func fault(code finding.Code, severity finding.Severity, subject finding.Subject
 func ofGroup(id string) finding.Subject { return finding.Subject{Group: id} }
 
 func group(id string, outcome finding.FailoverOutcome, code finding.Code) finding.GroupOutcome {
-	g := finding.GroupOutcome{Flow: theFlow, Group: id, Outcome: outcome, Duplicates: exactly(7)}
-	if code != 0 {
-		g.Code = code.String()
-	}
-	return g
+	return finding.GroupOutcome{Flow: theFlow, Group: id, Outcome: outcome, Code: code, Duplicates: exactly(7)}
 }
 
 func skipping(id string, records int64) finding.GroupOutcome {

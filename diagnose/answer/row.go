@@ -201,11 +201,11 @@ func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.C
 		return NoOffset, LosesRecords, nil
 	case g.Outcome == finding.OutcomeSkipsRecords:
 		return Skips, LosesRecords, g.Skipped
-	case g.SkippedIfTest != nil && g.Code == codes.GroupHomeUnknown.String():
+	case g.SkippedIfTest != nil && g.Code == codes.GroupHomeUnknown:
 		return MayHaveMoved, MayLoseRecords, nil
-	case maySkip && g.Code != "" && g.Skipped.Min > 0:
+	case maySkip && g.Code != 0 && g.Skipped.Min > 0:
 		return MaySkip, LosesRecords, g.Skipped
-	case maySkip && g.Code != "" && !g.IsOnlyStopped:
+	case maySkip && g.Code != 0 && !g.IsOnlyStopped:
 		return MaySkip, MayLoseRecords, g.Skipped
 	case maySkip && (len(g.NotArriving) == 0 || g.Holdup == finding.HoldupComparison):
 		return MaySkip, IsUndecided, g.Skipped
@@ -227,7 +227,7 @@ func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.C
 		return HasMoved, IsElsewhere, nil
 	case g.Outcome == finding.OutcomeResumes && g.IsAbandoned():
 		return IsReset, IsLeftOut, nil
-	case len(g.ExcludedTopics) > 0 && (g.Code == "" && !isStopped || g.Outcome == finding.OutcomeExcluded):
+	case len(g.ExcludedTopics) > 0 && (g.Code == 0 && !isStopped || g.Outcome == finding.OutcomeExcluded):
 		return LacksTopic, LosesRecords, nil
 	}
 	return Duplicates, harmOfOutcome[g.Outcome], cmp.Or(g.Duplicates, finding.CountAtLeast(0))

@@ -154,8 +154,12 @@ type causeIndex struct {
 	places map[*finding.Finding]int
 }
 
-// causeKey has an empty code or group for any.
-type causeKey struct{ flow, code, group string }
+// causeKey has a zero code or group for any.
+type causeKey struct {
+	flow  string
+	code  finding.Code
+	group string
+}
 
 func indexCauses(findings []finding.Finding) causeIndex {
 	index := causeIndex{map[causeKey]*finding.Finding{}, map[*finding.Finding]int{}}
@@ -165,13 +169,13 @@ func indexCauses(findings []finding.Finding) causeIndex {
 			continue
 		}
 		index.places[f] = i
-		index.first[causeKey{f.Flow, f.CodeText, ""}], index.first[causeKey{"", f.CodeText, ""}] = f, f
+		index.first[causeKey{f.Flow, f.Code, ""}], index.first[causeKey{"", f.Code, ""}] = f, f
 		for _, group := range groupsOf(f) {
 			if !isOfWholeFlow(f) { // that has one cause and one fix, however hard it has hit each group
-				index.first[causeKey{f.Flow, f.CodeText, group}] = f
+				index.first[causeKey{f.Flow, f.Code, group}] = f
 			}
 			if !f.IsInconclusive() {
-				index.first[causeKey{f.Flow, "", group}] = f
+				index.first[causeKey{f.Flow, 0, group}] = f
 			}
 		}
 	}
@@ -182,8 +186,8 @@ func indexCauses(findings []finding.Finding) causeIndex {
 // for one of its two flows, and is the cause in both.
 func (index causeIndex) of(g *finding.GroupOutcome) *finding.Finding {
 	first, flow := index.first, cmp.Or(g.DecidingFlow, g.Flow)
-	if g.Code == "" {
-		return first[causeKey{flow, "", g.Group}]
+	if g.Code == 0 {
+		return first[causeKey{flow, 0, g.Group}]
 	}
 	return cmp.Or(first[causeKey{flow, g.Code, g.Group}], first[causeKey{flow, g.Code, ""}], first[causeKey{"", g.Code, ""}])
 }

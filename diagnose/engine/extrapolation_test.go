@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -57,7 +56,7 @@ func TestOffsetBeyondGrowingTargetTopic(t *testing.T) {
 				b, _ := json.Marshal(r.Findings)
 				t.Fatalf("error %v, want %v: %s", got, tc.want, b)
 			}
-			if tc.want == 0 && (r.Summary.Verdict == finding.VerdictHealthy || r.Partitions[0].Status != outcome.StatusUnknown) {
+			if tc.want == 0 && (r.Summary.Verdict == finding.VerdictHealthy || r.Partitions[0].Status.State != finding.PartitionUnknown) {
 				t.Errorf("verdict %s, status %s: neither proved nor healthy", r.Summary.Verdict, r.Partitions[0].Status)
 			}
 		})

@@ -52,7 +52,7 @@ func TestGrowingLagGetsTheCommandForItsQuota(t *testing.T) {
 	} {
 		r := wantVerdict(t, name, outrunFlow(t, 90, 100, c.quotas...), finding.VerdictDegraded)
 		fd := flows.FindingOf(r, "MM2D-114")
-		if len(fd.Fixes) != 1 || len(fd.Fixes[0].Steps) != len(c.want) || r.Partitions[0].Status != "MM2D-114" || r.SuspectedStop != nil {
+		if len(fd.Fixes) != 1 || len(fd.Fixes[0].Steps) != len(c.want) || r.Partitions[0].Status.Code != 114 || r.SuspectedStop != nil {
 			t.Fatalf("%s: status %s, stop %+v, fixes %+v", name, r.Partitions[0].Status, r.SuspectedStop, fd.Fixes)
 		}
 		for i, step := range fd.Fixes[0].Steps {
@@ -96,7 +96,7 @@ func TestRefusedTopicMarksItsGroups(t *testing.T) {
 		topic.Config = snapshot.KnownFact([]snapshot.ConfigEntry{{Key: "min.insync.replicas", Value: "2"}})
 		topic.Partitions[0].Replicas, topic.Partitions[0].ISR = 3, 1
 		r := wantVerdict(t, name, s, finding.VerdictBroken)
-		if g := r.Groups[0]; g.Code != "MM2D-119" || r.SuspectedStop != nil {
+		if g := r.Groups[0]; g.Code != 119 || r.SuspectedStop != nil {
 			t.Errorf("%s: %s has the cause %q; stop %+v", name, g.Group, g.Code, r.SuspectedStop)
 		}
 	}

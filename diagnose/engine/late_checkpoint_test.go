@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -16,7 +15,7 @@ func TestGroupThatMayHaveJustResumedIsPending(t *testing.T) {
 	setSourceOffset(s, "a", "orders", 205) // past an offset sync of 40 minutes ago
 	r := wantVerdict(t, "one snapshot", s, finding.VerdictUnknown)
 	fd := flows.FindingOf(r, "MM2D-207")
-	if fd == nil || fd.Severity != finding.Info || r.Partitions[0].Status != outcome.StatusPending || !r.AwaitsOnlyCheckpoints() {
+	if fd == nil || fd.Severity != finding.Info || r.Partitions[0].Status.State != finding.PartitionPending || !r.AwaitsOnlyCheckpoints() {
 		t.Errorf("%+v, status %s", fd, r.Partitions[0].Status)
 	}
 
@@ -112,7 +111,7 @@ func TestCompactionAloneProvesNoFault(t *testing.T) {
 	if alarmsOf(r) != "MM2D-402" { // of the groups whose chains show that many
 		t.Errorf("found %s", alarmsOf(r))
 	}
-	if g := outcomeOfGroup(t, r, "idle"); g.Code != "" || !g.MayFitLimit || !strings.Contains(g.Text, "--records") {
+	if g := outcomeOfGroup(t, r, "idle"); g.Code != 0 || !g.MayFitLimit || !strings.Contains(g.Text, "--records") {
 		t.Errorf("%s %s", g.Group, g.Text)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -76,7 +75,7 @@ func TestLiveness(t *testing.T) {
 		apart   int64
 		now     func(*snapshot.Snapshot)
 		verdict finding.Verdict
-		running string
+		running finding.ProcessState
 		ask     int64 // delay of the requested recheck, ms
 	}{
 		{name: "a heartbeat of a second ago", now: beat(1000), verdict: finding.VerdictHealthy, running: "yes"},
@@ -232,12 +231,12 @@ func TestPendingStatusRequiresRunningMM2(t *testing.T) {
 		name          string
 		beat          int64 // age of the last heartbeat, ms; 0 for none
 		has, not, fix string
-		status        string
+		status        finding.PartitionState
 	}{
-		{"it works", 1000, "the group will appear on b within", "unknown whether MirrorMaker 2 is running", "Wait for one group refresh", outcome.StatusPending},
+		{"it works", 1000, "the group will appear on b within", "unknown whether MirrorMaker 2 is running", "Wait for one group refresh", finding.PartitionPending},
 		{"silent for half a minute", 30_000, "not looking for new groups at present: MirrorMaker 2 has written no heartbeat for 30 s",
-			"will appear", "Start MirrorMaker 2 again", outcome.StatusUnknown},
-		{"nothing tells", 0, "unknown whether MirrorMaker 2 is running (its last activity was", "", "Wait for one group refresh", outcome.StatusPending},
+			"will appear", "Start MirrorMaker 2 again", finding.PartitionUnknown},
+		{"nothing tells", 0, "unknown whether MirrorMaker 2 is running (its last activity was", "", "Wait for one group refresh", finding.PartitionPending},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			s := workingFlow(t)
@@ -259,7 +258,7 @@ func TestPendingStatusRequiresRunningMM2(t *testing.T) {
 				t.Errorf("%s\n%+v", fd.Cause, fd.Fixes)
 			}
 			for _, row := range r.Partitions {
-				if row.Group == "billing" && row.Status != tc.status {
+				if row.Group == "billing" && row.Status.State != tc.status {
 					t.Errorf("status %s, want %s (%s)", row.Status, tc.status, row.Note)
 				}
 			}

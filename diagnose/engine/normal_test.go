@@ -370,11 +370,11 @@ func TestCrashLeavesNoWarningForAnAbandonedGroup(t *testing.T) {
 		}
 	})
 	r, _ := Run(s, Options{})
-	if r.Summary.Verdict == finding.VerdictHealthy || outcomeOfGroup(t, r, "old-reporting").Code == "" {
+	if r.Summary.Verdict == finding.VerdictHealthy || outcomeOfGroup(t, r, "old-reporting").Code == 0 {
 		t.Errorf("within the log, the group is %+v", outcomeOfGroup(t, r, "old-reporting"))
 	}
 	for _, id := range []string{"email-sender", "fraud-scoring", "order-service", "shipping"} {
-		if code := outcomeOfGroup(t, r, id).Code; code != "" {
+		if code := outcomeOfGroup(t, r, id).Code; code != 0 {
 			t.Errorf("%s has passed the rewind, but has %s", id, code)
 		}
 	}

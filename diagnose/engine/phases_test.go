@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/recorded/captures"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
@@ -123,11 +122,11 @@ func checkSkipsAreReported(t *testing.T, name string, v mm2.Version, r *finding.
 	}
 	for _, row := range r.Partitions {
 		a := truth[flows.SubjectKey{Group: row.Group, Topic: row.Topic, Part: row.Partition}]
-		if a.TargetOffset == nil && a.Phase != "" && row.Status == outcome.StatusOK && row.Disposition != finding.DispositionIntended &&
+		if a.TargetOffset == nil && a.Phase != "" && row.Status.State == finding.PartitionOK && row.Disposition != finding.DispositionIntended &&
 			!strings.Contains(row.Note, "log start") && !strings.Contains(row.Note, "is empty") {
 			t.Errorf("%s: %s %s-%d has no offset and is ok (%s): %s", name, row.Group, row.Topic, row.Partition, row.Note, describeAccuracy(a))
 		}
-		if a.TargetOffset != nil && a.Skip > 0 && (row.Status == outcome.StatusOK || row.Status == outcome.StatusPending) {
+		if a.TargetOffset != nil && a.Skip > 0 && (row.Status.State == finding.PartitionOK || row.Status.State == finding.PartitionPending) {
 			t.Errorf("%s: %s %s-%d is %s, but %s", name, row.Group, row.Topic, row.Partition, row.Status, describeAccuracy(a))
 		}
 	}

@@ -90,7 +90,7 @@ func TestGapIsBrokenWithOrWithoutGroups(t *testing.T) {
 		if r.Summary.Verdict != finding.VerdictBroken || r.Findings[0].Title != "Replication to b has lost 400 records" {
 			t.Errorf("%s: %s, %+v", name, r.Summary.Verdict, r.Findings)
 		}
-		if slices.ContainsFunc(r.Partitions, func(p finding.PartitionResult) bool { return p.Status == codes.RecordsDropped.String() }) {
+		if slices.ContainsFunc(r.Partitions, func(p finding.PartitionResult) bool { return p.Status.Code == codes.RecordsDropped }) {
 			t.Errorf("%s: the gap is held against a group", name)
 		}
 		s.Scope.Topics = []string{"orders"}

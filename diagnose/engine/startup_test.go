@@ -3,7 +3,6 @@ package engine
 import (
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -17,17 +16,17 @@ func TestFirstCheckpointIsDue(t *testing.T) {
 		name    string
 		age     int64
 		verdict finding.Verdict
-		status  string
+		status  finding.PartitionState
 	}{
-		{"tasks began 40 s ago", 2 * flows.Minute / 3, finding.VerdictUnknown, outcome.StatusPending},
-		{"tasks began two minutes ago: two intervals and a margin are not over", 2 * flows.Minute, finding.VerdictUnknown, outcome.StatusPending},
+		{"tasks began 40 s ago", 2 * flows.Minute / 3, finding.VerdictUnknown, finding.PartitionPending},
+		{"tasks began two minutes ago: two intervals and a margin are not over", 2 * flows.Minute, finding.VerdictUnknown, finding.PartitionPending},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			r, asks := Run(flows.JustStarted(t, tc.age), Options{})
 			if r.Summary.Verdict != tc.verdict || r.MaxSeverity() > finding.Info || len(asks) > 0 {
 				t.Errorf("verdict %s, incomplete %v, asks %v, findings %v, not checked %v; want %s", r.Summary.Verdict, r.IsInconclusive(), asks, r.Findings, r.NotChecked, tc.verdict)
 			}
-			if got := r.Partitions[0].Status; got != tc.status {
+			if got := r.Partitions[0].Status; got.State != tc.status {
 				t.Errorf("status %s, want %s", got, tc.status)
 			}
 		})
@@ -42,7 +41,7 @@ func TestFirstCheckpointIsDue(t *testing.T) {
 		}
 	}
 	r, _ := Run(s, Options{})
-	if r.Summary.Verdict != finding.VerdictUnknown || r.Partitions[0].Status != outcome.StatusPending {
+	if r.Summary.Verdict != finding.VerdictUnknown || r.Partitions[0].Status.State != finding.PartitionPending {
 		t.Errorf("a group given to the tasks five seconds ago: %s, incomplete %v, not checked %v", r.Summary.Verdict, r.IsInconclusive(), r.NotChecked)
 	}
 	r, _ = Run(flows.JustStarted(t, 10*flows.Minute), Options{})

@@ -28,7 +28,7 @@ func describeDeployment(s *snapshot.Snapshot) string {
 		lines = append(lines, fmt.Sprint(f.Name, " ", f.Verdict))
 	}
 	for _, g := range r.Groups {
-		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s %v>%s %s %s", g.Group, g.RunsOn, g.Standby, g.Outcome, g.Code)))
+		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s %v>%s %s %s", g.Group, g.RunsOn, g.Standby, g.Outcome, flows.CodeOf(g))))
 	}
 	slices.Sort(lines)
 	return string(r.Summary.Verdict) + ": " + strings.Join(lines, "; ")

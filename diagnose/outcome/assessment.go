@@ -12,21 +12,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// Values of PartitionResult.Status for a group partition that has no finding.
-const (
-	StatusOK      = "ok"
-	StatusPending = "moving"
-	StatusUnknown = "unknown"
-	// StatusBlocked means that an earlier stage stops the offset. A finding on the flow, topic or group should give
-	// the cause.
-	StatusBlocked = "waiting"
-)
-
 // Assessment records how far a group's offset for one partition got through MirrorMaker 2's stages: replication,
 // offset syncs, checkpoints and commit. It is based on the snapshot alone, and ignores findings.
 type Assessment struct {
 	Stage         finding.Stage // the first stage that is not ok
-	Status        string
+	Status        finding.PartitionState
 	Disposition   finding.Disposition
 	Note          string
 	UnknownReason *snapshot.UnknownReason
@@ -36,7 +26,7 @@ type Assessment struct {
 
 // MayBeStarting reports whether the partition lacks only what a new flow lacks too: its target partition or an offset sync.
 func (a Assessment) MayBeStarting() bool {
-	return a.Status == StatusBlocked && (a.Stage == finding.StageReplication || a.Stage == finding.StageOffsetSyncs)
+	return a.Status == finding.PartitionBlocked && (a.Stage == finding.StageReplication || a.Stage == finding.StageOffsetSyncs)
 }
 
 // StartupUnknownReason returns why the facts cannot show whether a flow is broken or has only just started, or nil.
@@ -48,7 +38,7 @@ func StartupUnknownReason(f *flow.Flow) *snapshot.UnknownReason {
 func unknownAt(stage finding.Stage, missing string, reason *snapshot.UnknownReason) Assessment {
 	return Assessment{
 		Stage:         stage,
-		Status:        StatusUnknown,
+		Status:        finding.PartitionUnknown,
 		Disposition:   finding.DispositionUnknown,
 		UnknownKey:    missing,
 		UnknownReason: reason,
@@ -71,35 +61,35 @@ func waitingFor(stage finding.Stage, link links.Link, note string) Assessment {
 
 // okAt returns an assessment that ends at a stage because MirrorMaker 2 has nothing more to do.
 func okAt(stage finding.Stage, note string) Assessment {
-	return Assessment{Stage: stage, Status: StatusOK, Disposition: finding.DispositionExpected, Note: note}
+	return Assessment{Stage: stage, Status: finding.PartitionOK, Disposition: finding.DispositionExpected, Note: note}
 }
 
 // pendingAt returns an assessment that ends at a stage which MirrorMaker 2 is expected to complete soon.
 func pendingAt(stage finding.Stage, note string) Assessment {
-	return Assessment{Stage: stage, Status: StatusPending, Disposition: finding.DispositionExpected, Note: note}
+	return Assessment{Stage: stage, Status: finding.PartitionPending, Disposition: finding.DispositionExpected, Note: note}
 }
 
 // blockedAt returns an assessment that ends at a stage which MirrorMaker 2 cannot complete at present.
 func blockedAt(stage finding.Stage, note string) Assessment {
-	return Assessment{Stage: stage, Status: StatusBlocked, Disposition: finding.DispositionExpected, Note: note}
+	return Assessment{Stage: stage, Status: finding.PartitionBlocked, Disposition: finding.DispositionExpected, Note: note}
 }
 
 // excludedOnPurpose returns the assessment of a group partition that the group or topic filter is meant to exclude.
 func excludedOnPurpose(note string) Assessment {
-	return Assessment{Status: StatusOK, Disposition: finding.DispositionIntended, Note: note}
+	return Assessment{Status: finding.PartitionOK, Disposition: finding.DispositionIntended, Note: note}
 }
 
 // assess finds the first stage (replication, offset syncs, checkpoints, commit) at which a group partition is not ok.
 // A pending status becomes unknown if MirrorMaker 2 appears to be down.
 func assess(row flow.GroupPartition) Assessment {
 	a := assessStages(row)
-	if a.Status == StatusPending {
+	if a.Status == finding.PartitionPending {
 		if reason := activity.MM2DownReason(row.Flow); reason != nil {
 			a = unknownAt(a.Stage, FactRunning, reason)
 		}
 	}
 	// A failed request and missing pasted output are the user's to mend. Of other unknowns, the user needs what is seen.
-	if a.Status == StatusUnknown && !a.UnknownReason.IsRequestFailure() && !row.Flow.Model.IsFromPaste() {
+	if a.Status == finding.PartitionUnknown && !a.UnknownReason.IsRequestFailure() && !row.Flow.Model.IsFromPaste() {
 		a.Note = cmp.Or(describeGap(row), a.Note)
 	}
 	return a

@@ -46,11 +46,11 @@ func Decide(row flow.GroupPartition) Decision {
 func (d Decision) decideWithoutOffset() Decision {
 	row, a := d.row, d.Assessment
 	switch {
-	case a.Status == StatusOK: // the target lacks an offset only because the source has no usable one either
+	case a.Status == finding.PartitionOK: // the target lacks an offset only because the source has no usable one either
 		resume := Predict(row).ResumePoint
 		resume.Why = a.Note
 		return d.with(finding.OutcomeResumes, &resume)
-	case a.Status == StatusPending, d.isNewToMM2():
+	case a.Status == finding.PartitionPending, d.isNewToMM2():
 		return d.awaitingOffset()
 	}
 	return d.unknownWithoutOffset()

@@ -103,7 +103,7 @@ func (d deployment) addDetours(f *flow.Flow, g *finding.GroupOutcome) {
 		g.Duplicates, g.NeedsCutover = g.Duplicates.Plus(detour.ConsumedSince), g.NeedsCutover || detour.IsSaved
 		isExcused := detour.IsSaved || f.Ignores(slugs.ProgressNotSynced, g.Group, row.Topic)
 		if detour.LacksOffset && !isExcused && Rank(g.Outcome) < Rank(finding.OutcomeNoOffset) {
-			g.Outcome, g.Code, g.DecidingFlow = finding.OutcomeNoOffset, codes.GroupWithoutStandby.String(), ""
+			g.Outcome, g.Code, g.DecidingFlow = finding.OutcomeNoOffset, codes.GroupWithoutStandby, ""
 			g.Text = fmt.Sprintf("has no offset in %s-%d on %s", detour.Row.TargetTopicName, row.Part, f.Target)
 		}
 	}
@@ -128,7 +128,7 @@ func addHop(g, hop *finding.GroupOutcome) {
 
 // keepOwnFault keeps a worse outcome of an earlier hop, such as a wait, from hiding what is wrong with this one.
 func keepOwnFault(g *finding.GroupOutcome, own finding.GroupOutcome) {
-	if g.Code == "" && own.Code != "" {
+	if g.Code == 0 && own.Code != 0 {
 		g.Code, g.DecidingFlow, g.IsStopped, g.IsOnlyStopped = own.Code, own.DecidingFlow, own.IsStopped, own.IsOnlyStopped
 	}
 	if slices.Contains(finding.Stops, own.Holdup) {
@@ -138,7 +138,7 @@ func keepOwnFault(g *finding.GroupOutcome, own finding.GroupOutcome) {
 
 // isWorse also counts what leaves the outcome as it is for now, such as a stop.
 func isWorse(a, b *finding.GroupOutcome) bool {
-	hasFault := func(g *finding.GroupOutcome) bool { return g.Code != "" || g.Stalled || g.Holdup != "" }
+	hasFault := func(g *finding.GroupOutcome) bool { return g.Code != 0 || g.Stalled || g.Holdup != "" }
 	order := slices.Compare(rankOfGroup(*a), rankOfGroup(*b))
 	return order > 0 || order == 0 && hasFault(a) && !hasFault(b)
 }
@@ -158,7 +158,7 @@ func outcomesWithoutStandby(model *flow.Model) (groups []finding.GroupOutcome) {
 				Group:   id,
 				RunsOn:  homes,
 				Outcome: finding.OutcomeNoStandby,
-				Code:    codes.GroupWithoutStandby.String(),
+				Code:    codes.GroupWithoutStandby,
 				Text:    "has moved to " + homes[0] + ", where it has no standby",
 				Loss:    finding.Loss{Skipped: &finding.CountRange{}, Unreplicated: &finding.CountRange{}, Missing: &finding.CountRange{}},
 			})
@@ -177,6 +177,6 @@ func withoutPastMoves(model *flow.Model, groups []finding.GroupOutcome) []findin
 	}
 	return slices.DeleteFunc(groups, func(g finding.GroupOutcome) bool {
 		isNewHome := func(home string) bool { return model.IsSameCluster(home, g.RunsOn[0]) }
-		return g.Moved && g.Outcome == finding.OutcomeResumes && g.Code == "" && slices.ContainsFunc(homes[g.Group], isNewHome)
+		return g.Moved && g.Outcome == finding.OutcomeResumes && g.Code == 0 && slices.ContainsFunc(homes[g.Group], isNewHome)
 	})
 }

@@ -43,7 +43,7 @@ func addSourceFacts(model *flow.Model, groups []finding.GroupOutcome, rows []fin
 	type subject struct{ flow, group, topic string }
 	isAccepted := map[subject]bool{}
 	for i := range rows {
-		if r := &rows[i]; r.Accepted && r.Status == codes.GroupTopicFilteredOut.String() {
+		if r := &rows[i]; r.Accepted && r.Status.Code == codes.GroupTopicFilteredOut {
 			isAccepted[subject{r.Flow, r.Group, r.Topic}] = true
 		}
 	}
@@ -61,7 +61,7 @@ func addSourceFacts(model *flow.Model, groups []finding.GroupOutcome, rows []fin
 			}
 			g.ExcludedTopics = sorted.Set(g.ExcludedTopics)
 			if len(g.ExcludedTopics) > 0 && g.Outcome == finding.OutcomeResumes {
-				g.Outcome, g.Code = finding.OutcomeExcluded, cmp.Or(g.Code, codeOfLack(g).String())
+				g.Outcome, g.Code = finding.OutcomeExcluded, cmp.Or(g.Code, codeOfLack(g))
 				g.Text = fmt.Sprintf("would lack %s on %s, which the topic filter excludes; in its other topics: %s",
 					flow.JoinTruncated(g.ExcludedTopics, 3), f.Target, ResumeCountsText(*g))
 			}

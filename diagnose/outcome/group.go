@@ -22,7 +22,7 @@ func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.Group
 	groups = withDepartedGroups(model, groups)
 	for i := range groups {
 		if g := &groups[i]; g.SkippedIfTest != nil {
-			g.Code = cmp.Or(g.Code, codes.GroupHomeUnknown.String())
+			g.Code = cmp.Or(g.Code, codes.GroupHomeUnknown)
 		}
 	}
 	sortGroups(groups)

@@ -49,7 +49,7 @@ func holdupWeight(r *finding.PartitionResult) []int {
 
 func (g *groupReasons) writeTo(out *finding.GroupOutcome) {
 	if g.faulty != nil {
-		out.Code = g.faulty.Status
+		out.Code = g.faulty.Status.Code
 	}
 	if g.heldUp != nil {
 		out.Holdup = g.heldUp.Holdup

@@ -15,8 +15,8 @@ func (d Decision) Holdup() finding.Holdup {
 	if row.Part < 0 || row.Flow.Model.IsFromPaste() {
 		return ""
 	}
-	if !isOpen && a.Status != StatusUnknown {
-		if d.Outcome == finding.OutcomeResumes && a.Status == StatusPending && links.HasOutrunCheckpoint(row) && links.Checkpoint(row).State == links.Waiting {
+	if !isOpen && a.Status != finding.PartitionUnknown {
+		if d.Outcome == finding.OutcomeResumes && a.Status == finding.PartitionPending && links.HasOutrunCheckpoint(row) && links.Checkpoint(row).State == links.Waiting {
 			return finding.HoldupOwnCheckpoint
 		}
 		return ""
@@ -41,7 +41,7 @@ func (d Decision) suspectedStop() finding.Holdup {
 	row, a, f := d.row, d.Assessment, d.row.Flow
 	isStalled := d.Resume.Stalled
 	switch {
-	case !isStalled && a.Status != StatusUnknown:
+	case !isStalled && a.Status != finding.PartitionUnknown:
 		return ""
 	case links.IsProcessSilent(f):
 		return finding.HoldupProcess

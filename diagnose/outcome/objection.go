@@ -43,11 +43,11 @@ func (d Decision) Worsen(objection Objection) Decision {
 		return d.with(finding.OutcomeNoOffset, &finding.ResumePoint{Why: d.Assessment.Note, Loss: finding.Loss{Unreplicated: prediction.Unreplicated}})
 	case objection == Fault, objection == FaultOfCommit:
 		return d.withFault()
-	case isJudgedByRecords(row) || !prediction.lacksOffsetOrRecords() || d.Assessment.Status == StatusPending:
+	case isJudgedByRecords(row) || !prediction.lacksOffsetOrRecords() || d.Assessment.Status == finding.PartitionPending:
 		return d
 	case objection == Warning || prediction.LacksRecords():
 		resume := prediction.ResumePoint
-		resume.Stalled = d.Assessment.Status == StatusUnknown
+		resume.Stalled = d.Assessment.Status == finding.PartitionUnknown
 		return d.with(prediction.Outcome, &resume)
 	case objection == NotChecked:
 		return d.unknownWithoutOffset()

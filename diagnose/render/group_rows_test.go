@@ -35,7 +35,7 @@ func rowsOf(r *finding.Report) []rowView { return newPrinter(r, Options{}).rowTa
 
 func withWarnings(r *finding.Report) *finding.Report {
 	for _, entry := range finding.Codes {
-		if slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Code == entry.Code.String() }) {
+		if slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Code == entry.Code }) {
 			r.Findings = append(r.Findings, finding.Finding{Code: entry.Code, CodeText: entry.Code.String(), Severity: finding.Warning,
 				Subject: finding.Subject{Topic: "orders"}})
 		}
@@ -98,10 +98,10 @@ func TestRowsAreInTheOrderOfHarm(t *testing.T) {
 	r := healthy()
 	r.Groups = []finding.GroupOutcome{
 		{Group: "fine", Outcome: finding.OutcomeResumes, Duplicates: some},
-		{Group: "frozen", Outcome: finding.OutcomeDuplicates, Duplicates: some, Code: "MM2D-402"},
+		{Group: "frozen", Outcome: finding.OutcomeDuplicates, Duplicates: some, Code: 402},
 		{Group: "stopped", Outcome: finding.OutcomePending, Duplicates: some, Stalled: true, Holdup: finding.HoldupCheckpoints},
 		{Group: "new", Outcome: finding.OutcomePending, AwaitsOffset: true, Holdup: finding.HoldupDiscovery},
-		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, Code: "MM2D-404"},
+		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, Code: 404},
 	}
 	var got []string
 	for _, row := range rowsOf(withWarnings(r)) {
@@ -155,7 +155,7 @@ func TestRowsKeepWhatIsWorstOfEachGroup(t *testing.T) {
 	r := healthy()
 	r.Groups = []finding.GroupOutcome{
 		{Group: "cut-off", Outcome: finding.OutcomePending, NotArriving: waiting, Holdup: finding.HoldupProcess},
-		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, NotArriving: waiting, Code: "MM2D-404"},
+		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, NotArriving: waiting, Code: 404},
 		{Group: "tested", Outcome: finding.OutcomeUnknown, Loss: finding.Loss{Skipped: finding.CountBetween(0, 9)}, NotArriving: waiting,
 			Holdup: finding.HoldupComparison},
 		{Group: "audit", Outcome: finding.OutcomePending, Duplicates: some, ExcludedTopics: []string{"audit-log"}},
@@ -189,7 +189,7 @@ func TestSharedRowBeginsWithItsLargestPartAndLeavesOutAGroupThatLacksATopic(t *t
 	r := healthy()
 	for i, duplicates := range []int64{1, 2, 900, 3, 4, 5, 6} {
 		r.Groups = append(r.Groups, finding.GroupOutcome{
-			Group: fmt.Sprint("app-", i), Outcome: finding.OutcomeDuplicates, Code: "MM2D-301", Duplicates: finding.CountBetween(duplicates, duplicates),
+			Group: fmt.Sprint("app-", i), Outcome: finding.OutcomeDuplicates, Code: 301, Duplicates: finding.CountBetween(duplicates, duplicates),
 		})
 	}
 	r.Groups = r.Groups[len(r.Groups)-7:]

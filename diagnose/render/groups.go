@@ -82,7 +82,7 @@ func outcomeLabel(g *finding.GroupOutcome) string {
 	if g.Moved && (g.Outcome == finding.OutcomeResumes || g.Outcome == finding.OutcomePending) {
 		return effectTexts[answer.HasMoved]
 	}
-	if g.Outcome == finding.OutcomeResumes && (g.Code != "" || slices.Contains(finding.Stops, g.Holdup)) {
+	if g.Outcome == finding.OutcomeResumes && (g.Code != 0 || slices.Contains(finding.Stops, g.Holdup)) {
 		return effectTexts[answer.NotRenewed]
 	}
 	return cmp.Or(outcomeLabels[g.Outcome], "unknown")

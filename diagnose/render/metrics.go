@@ -160,7 +160,7 @@ func writeGroupMetrics(w io.Writer, r *finding.Report, readable []string) {
 // skipsOnlyByDrill reports whether a group's skip is what a declared drill is expected to cause, and that drill is not overdue.
 func skipsOnlyByDrill(r *finding.Report, g finding.GroupOutcome) bool {
 	isTimelyDrill := func(f finding.Finding) bool {
-		return f.Code == codes.DrillUnderWay && f.Severity < finding.Error && f.Flow == g.Flow && f.CodeText == g.Code
+		return f.Code == codes.DrillUnderWay && f.Severity < finding.Error && f.Flow == g.Flow && f.Code == g.Code
 	}
 	return g.Outcome == finding.OutcomeSkipsRecords && slices.ContainsFunc(r.Findings, isTimelyDrill)
 }

@@ -12,7 +12,7 @@ func TestInferredMoveIsNotCountedAmongGroupsThatResume(t *testing.T) {
 	r := &finding.Report{Groups: []finding.GroupOutcome{
 		{Group: "billing", Outcome: finding.OutcomeResumes},
 		{Group: "nightly", Outcome: finding.OutcomeResumes, IsIdle: true},
-		{Group: "mailer", Outcome: finding.OutcomeUnknown, Code: "MM2D-318", Moved: true, SkippedIfTest: finding.CountBetween(514, 614)},
+		{Group: "mailer", Outcome: finding.OutcomeUnknown, Code: 318, Moved: true, SkippedIfTest: finding.CountBetween(514, 614)},
 	}}
 	p := &printer{report: r, answer: answer.Of(r)}
 	var rows []rowView

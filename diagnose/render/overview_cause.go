@@ -175,7 +175,8 @@ func (p *printer) describeUnknownStages() []string {
 	stagesOf := map[string][]string{}
 	for i := range p.report.Stages {
 		stage := &p.report.Stages[i]
-		if hasReason := !stage.HasOnlyCounts && stage.NotPasted == ""; stage.Status == "unknown" && hasReason && !p.flowNamed(stage.Flow).IsIdle {
+		hasReason := !stage.HasOnlyCounts && stage.NotPasted == ""
+		if stage.Status == finding.StageUnknown && hasReason && !p.flowNamed(stage.Flow).IsIdle {
 			name, reason := p.describeStage(stage)
 			reasons, stagesOf[reason] = appendUnique(reasons, reason), appendUnique(stagesOf[reason], name)
 		}
@@ -228,4 +229,4 @@ func (p *printer) stopWarning() string {
 
 // mayBeDown reports whether MirrorMaker 2 has been silent, but not yet for longer than a restart takes. After a
 // failover it is meant to be stopped.
-func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" && !f.MayBeLeft }
+func mayBeDown(f finding.FlowInfo) bool { return f.Running == finding.ProcessSilent && !f.MayBeLeft }

@@ -168,7 +168,7 @@ func (p *printer) lastActivity() string {
 	if len(p.busyFlows()) > 1 {
 		text += " in " + p.clean(oldest.Name)
 	}
-	if oldest.Running == "untold" {
+	if oldest.Running == finding.ProcessUntold {
 		text += ", and it is unknown whether it runs now"
 	}
 	return text

@@ -13,7 +13,7 @@ func TestHeadlineOfEveryCodeFitsOneLine(t *testing.T) {
 	for _, c := range finding.Codes {
 		r := broken()
 		r.Findings[0].Code, r.Findings[0].ID, r.Findings[0].Flow = c.Code, c.Code.String(), "primary->dr"
-		r.Groups = []finding.GroupOutcome{{Flow: "primary->dr", Group: "billing", Code: "MM2D-302"}}
+		r.Groups = []finding.GroupOutcome{{Flow: "primary->dr", Group: "billing", Code: c.Code}}
 		got, _, _ := strings.Cut(string(text(t, r, Options{Screen: term.Screen{Width: 100}})), "\n")
 		if want := " (" + c.Code.String() + ")"; !strings.HasPrefix(got, "BROKEN   primary->dr: ") || !strings.HasSuffix(got, want) {
 			t.Errorf("the first line is %q", got)
@@ -93,7 +93,7 @@ func TestHealthyReportHasNoFeedbackHint(t *testing.T) {
 func TestMovingIsShownAsPending(t *testing.T) {
 	r := healthy()
 	r.Stages[3].Status = "moving"
-	r.Partitions = []finding.PartitionResult{partitionRow("billing", "orders", 0, 9, 8, 7, "moving")}
+	r.Partitions = []finding.PartitionResult{partitionRow("billing", "orders", 0, 9, 8, 7, finding.PartitionStatus{State: finding.PartitionPending})}
 	const want = " 3 group offsets  pending  4 groups"
 	if got := string(text(t, r, Options{Verbose: true})); !strings.Contains(got, want) || strings.Contains(got, "moving") {
 		t.Errorf("want %q in\n%s", want, got)

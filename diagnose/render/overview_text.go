@@ -116,9 +116,9 @@ func (p *printer) mark(state answer.State) string {
 	case "":
 		return term.Spaces(p.Screen.SymbolWidth())
 	case answer.Neutral:
-		return term.PadRight(finding.LabelNothingChecked, p.Screen.SymbolWidth())
+		return term.PadRight(string(finding.StageUnused), p.Screen.SymbolWidth())
 	}
-	_, symbol := statusStyle(string(state))
+	_, symbol := statusStyle(finding.StageState(state))
 	return p.Screen.RenderSymbol(symbol)
 }
 

@@ -244,7 +244,7 @@ func (f *pageFlow) rank() int {
 }
 
 func (p *printer) pageStage(l *finding.StageStatus) pageStage {
-	s := pageStage{Status: statusLabel(cmp.Or(l.Label, l.Status))}
+	s := pageStage{Status: stageLabel(cmp.Or(l.Label, l.Status))}
 	s.Name, s.Text = p.describeStage(l)
 	s.Text = cmp.Or(p.prose(l.ShortText), s.Text)
 	isCause := func(f finding.Finding) bool {

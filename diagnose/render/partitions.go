@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -79,7 +80,7 @@ func (p *printer) printPartitionTable() error {
 		if reRead {
 			cells = append(cells, formatOffset(x.Duplicates))
 		}
-		cells = append(cells, p.clean(statusLabel(x.Status)))
+		cells = append(cells, p.clean(partitionLabel(x.Status)))
 		if notes {
 			cells = append(cells, p.prose(x.Note))
 		}
@@ -125,4 +126,11 @@ func checkpointOffset(c snapshot.Fact[finding.OffsetPair]) snapshot.Fact[int64] 
 		return snapshot.KnownFact(pair.Downstream)
 	}
 	return snapshot.ConvertMissingFact[int64](c)
+}
+
+func partitionLabel(status finding.PartitionStatus) string {
+	if status.State == finding.PartitionPending {
+		return string(answer.Pending)
+	}
+	return status.String()
 }

@@ -39,7 +39,7 @@ func (p *printer) describeClues() (notes []string) {
 	}
 	var notPasted []string
 	for _, stage := range p.report.Stages {
-		if stage.Status == "unknown" && !p.flowNamed(stage.Flow).IsIdle {
+		if stage.Status == finding.StageUnknown && !p.flowNamed(stage.Flow).IsIdle {
 			notPasted = appendUnique(notPasted, stage.NotPasted)
 		}
 	}

@@ -42,7 +42,7 @@ func healthyStages(flow string) []finding.StageStatus {
 	}
 }
 
-func partitionRow(group, topic string, part int32, u, c, t int64, status string) finding.PartitionResult {
+func partitionRow(group, topic string, part int32, u, c, t int64, status finding.PartitionStatus) finding.PartitionResult {
 	return finding.PartitionResult{
 		Flow: "a->b", Group: group, Topic: topic, TargetTopic: "a." + topic, TargetGroup: group, Partition: part, Disposition: finding.DispositionFaulty,
 		Committed:  finding.CommittedOffsets{Source: snapshot.KnownFact(u), Target: snapshot.KnownFact(t)},
@@ -79,9 +79,9 @@ func broken() *finding.Report {
 		{Check: "MM2D-404", Flow: "a->b", Why: "records were not compared", Needs: "--records", Count: 2},
 		{Check: "MM2D-602", Flow: "a->b", Why: "DescribeAcls on b: CLUSTER_AUTHORIZATION_FAILED, the principal may not list ACLs", Needs: "kafka-acls.sh --list by an administrator"},
 	}
-	ok := partitionRow("audit", "orders", 0, 500, 405, 405, "ok")
+	ok := partitionRow("audit", "orders", 0, 500, 405, 405, finding.PartitionStatus{State: finding.PartitionOK})
 	ok.Disposition = finding.DispositionExpected
-	r.Partitions = []finding.PartitionResult{partitionRow("billing", "orders", 0, 1000500, 1000405, 996900, "MM2D-302"), partitionRow("billing", "orders", 1, 900, 888, 12, "MM2D-302"), ok}
+	r.Partitions = []finding.PartitionResult{partitionRow("billing", "orders", 0, 1000500, 1000405, 996900, finding.PartitionStatus{Code: 302}), partitionRow("billing", "orders", 1, 900, 888, 12, finding.PartitionStatus{Code: 302}), ok}
 	r.SkippedGroups = []finding.SkippedGroups{{Flow: "a->b", Reason: "excluded by default", Count: 2, Examples: []string{"console-consumer-1", "connect-mm2"}}}
 	r.Summary = finding.Summary{Verdict: finding.VerdictBroken, FirstBrokenStage: finding.StageCommit, Errors: 1, NotChecked: 2, Groups: 4, Partitions: 36}
 	r.Walks = []finding.Walk{tree()}
@@ -91,7 +91,7 @@ func broken() *finding.Report {
 func healthy() *finding.Report {
 	r := envelope("a->b")
 	r.Stages = healthyStages("a->b")
-	row := partitionRow("billing", "orders", 0, 500, 405, 405, "ok")
+	row := partitionRow("billing", "orders", 0, 500, 405, 405, finding.PartitionStatus{State: finding.PartitionOK})
 	row.Disposition = finding.DispositionExpected
 	r.Partitions = []finding.PartitionResult{row}
 	r.Summary.Groups, r.Summary.Partitions = 4, 36
@@ -109,7 +109,7 @@ func unknown() *finding.Report {
 	r.Stages[4].Status, r.Stages[4].Text = "moving", "cannot be judged from one look"
 	r.Findings = []finding.Finding{{Code: 215, ID: "MM2D-215", CodeText: "MM2D-215", Slug: "group-never-committed", Severity: finding.Info, Stage: 2, Flow: "a->b",
 		Subject: finding.Subject{Group: "idle-reader"}, SubjectCount: 1, Cause: "idle-reader exists on a and has never committed an offset, so there is nothing to translate."}}
-	row := partitionRow("billing", "orders", 0, 500, 405, 0, "unknown")
+	row := partitionRow("billing", "orders", 0, 500, 405, 0, finding.PartitionStatus{State: finding.PartitionUnknown})
 	row.Disposition = finding.DispositionUnknown
 	row.Committed.Target, row.Duplicates = snapshot.UnknownFact[int64](reason), snapshot.UnknownFact[int64](reason)
 	row.Checkpoint = snapshot.AbsentFact[finding.OffsetPair]()
@@ -155,7 +155,7 @@ func many() *finding.Report {
 			Subject: finding.Subject{Group: fmt.Sprintf("idle-%d", i)}, SubjectCount: 1, Cause: "There is nothing to translate."})
 	}
 	for i := range 120 {
-		r.Partitions = append(r.Partitions, partitionRow(fmt.Sprintf("group-%02d", i/4), "orders", int32(i%4), 12, 40000, int64(i), "MM2D-206"))
+		r.Partitions = append(r.Partitions, partitionRow(fmt.Sprintf("group-%02d", i/4), "orders", int32(i%4), 12, 40000, int64(i), finding.PartitionStatus{Code: 206}))
 	}
 	for i := range 12 {
 		r.NotChecked = append(r.NotChecked, finding.NotChecked{Check: "MM2D-402", Why: fmt.Sprintf("reason %d", i)})
@@ -174,7 +174,7 @@ func hostile() *finding.Report {
 	f := &r.Findings[0]
 	f.Subjects = nil
 	for i, n := range names {
-		r.Partitions = append(r.Partitions, partitionRow(n, long, int32(i), 1234567890123, 1234567890000, 99, "MM2D-302"))
+		r.Partitions = append(r.Partitions, partitionRow(n, long, int32(i), 1234567890123, 1234567890000, 99, finding.PartitionStatus{Code: 302}))
 		f.Subjects = append(f.Subjects, finding.Subject{Group: n, Topic: long, Partition: ptr(int32(i))})
 	}
 	f.Subject, f.SubjectCount = f.Subjects[0], len(f.Subjects)

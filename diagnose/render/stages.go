@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -26,13 +27,13 @@ func (p *printer) describeStage(l *finding.StageStatus) (name, text string) {
 	return p.stageName(l), text
 }
 
-func (p *printer) shownStatus(stage *finding.StageStatus) string {
+func (p *printer) shownStatus(stage *finding.StageStatus) finding.StageState {
 	status := cmp.Or(stage.Label, stage.Status)
 	flowHasFault := slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool {
-		return s.Flow == stage.Flow && (s.Status == "broken" || s.Status == "degraded")
+		return s.Flow == stage.Flow && (s.Status == finding.StageBroken || s.Status == finding.StageDegraded)
 	})
-	if stage.Stage == finding.StageAccuracy && status == "ok" && flowHasFault {
-		return "unknown" // only the offsets that passed the earlier stages were judged
+	if stage.Stage == finding.StageAccuracy && status == finding.StageOK && flowHasFault {
+		return finding.StageUnknown // only the offsets that passed the earlier stages were judged
 	}
 	return status
 }
@@ -43,7 +44,7 @@ func (p *printer) printStageDetails() {
 	}
 	name, status := 0, 0
 	for _, l := range p.report.Stages {
-		name, status = max(name, term.DisplayWidth(p.stageName(&l))), max(status, len(statusLabel(p.shownStatus(&l))))
+		name, status = max(name, term.DisplayWidth(p.stageName(&l))), max(status, len(stageLabel(p.shownStatus(&l))))
 	}
 	flow := ""
 	p.Blank()
@@ -55,7 +56,7 @@ func (p *printer) printStageDetails() {
 		shown := p.shownStatus(&l)
 		style, mark := statusStyle(shown)
 		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.stageName(&l), name))
-		word := term.PadRight(statusLabel(shown), status)
+		word := term.PadRight(stageLabel(shown), status)
 		head := p.Screen.RenderSymbol(mark) + fixed + p.Screen.ApplyStyle(style, word) + "  "
 		text := cmp.Or(p.prose(l.Text), formatObserved(p.Screen, l.Facts))
 		if codes := p.clean(strings.Join(l.Codes, ", ")); codes != "" && !strings.HasSuffix(text, codes) {
@@ -75,22 +76,23 @@ func (p *printer) printFlowHeading(name string) {
 	}
 }
 
-func statusLabel(status string) string {
-	if status == "moving" {
-		return "pending"
+func stageLabel(state finding.StageState) string {
+	if state == finding.StagePending {
+		return string(answer.Pending)
 	}
-	return status
+	return string(state)
 }
 
-func statusStyle(status string) (term.Style, term.Symbol) {
+// statusStyle also takes the state of a row of groups, which has the same names but for answer.Pending.
+func statusStyle(status finding.StageState) (term.Style, term.Symbol) {
 	switch status {
-	case "ok":
+	case finding.StageOK:
 		return term.StyleSuccess, term.SymbolOK
-	case "broken":
+	case finding.StageBroken:
 		return term.StyleError, term.SymbolError
-	case "degraded":
+	case finding.StageDegraded:
 		return term.StyleWarning, term.SymbolWarning
-	case "moving", "pending":
+	case finding.StagePending, finding.StageState(answer.Pending):
 		return term.StyleUnknown, term.SymbolPending
 	}
 	return term.StyleUnknown, term.SymbolUnknown

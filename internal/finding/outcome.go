@@ -184,8 +184,8 @@ type GroupOutcome struct {
 	UncommittedPartitions []string `json:"uncommittedPartitions,omitempty"`
 	// MayFitLimit qualifies OutcomeDuplicates: no partition is certain to exceed --max-duplicates.
 	MayFitLimit bool `json:"-"`
-	// Code is that of the warning or error which explains the outcome, such as "MM2D-302". It is empty if there is none.
-	Code string `json:"code,omitempty"`
+	// Code is that of the warning or error which explains the outcome. It is 0 if there is none.
+	Code Code `json:"code,omitzero"`
 	// IsStopped means that a known stop of the flow keeps the group's offsets from being renewed. IsOnlyStopped adds that Code is
 	// that of the stop, for lack of a finding on any partition, and so does not explain Outcome.
 	IsStopped     bool `json:"-"`

@@ -69,9 +69,7 @@ type FlowInfo struct {
 	Verdict Verdict `json:"verdict,omitempty"`
 	// LastActivity is the latest record written by MirrorMaker 2, or nil if none was read.
 	LastActivity *MM2Activity `json:"lastSign,omitempty"`
-	// Running says whether MirrorMaker 2 is running: "yes", "no", "unknown" or "untold". "unknown" means that it has written nothing
-	// lately, but may be restarting. "untold" means that heartbeats are disabled.
-	Running string `json:"running,omitempty"`
+	Running      ProcessState `json:"running,omitempty"`
 	// SignOfStop says why MirrorMaker 2 may be stopped, while that is not certain enough for a finding.
 	SignOfStop string      `json:"signOfStop,omitempty"`
 	Purpose    PurposeInfo `json:"purpose"`
@@ -233,22 +231,19 @@ type StageStatus struct {
 	Flow   string      `json:"flow"`
 	Stage  Stage       `json:"link"`
 	Name   string      `json:"name"`
-	Status string      `json:"status"` // ok, broken, degraded, moving (work is pending) or unknown
+	Status StageState  `json:"status"`
 	Facts  NamedValues `json:"facts,omitempty"`
 	Text   string      `json:"text,omitempty"` // one-line summary of Facts
 	Codes  []string    `json:"codes,omitempty"`
 	// ShortText is Text without its leading topic name, for narrow screens. It is empty if Text does not start with a topic name.
 	ShortText string `json:"-"`
-	// Label, if set, is printed in place of "ok" for a stage that has no fault but is unfinished or had nothing to check.
-	Label string `json:"-"`
+	// Label, if set, is printed in place of StageOK for a stage that has no fault but is unfinished or had nothing to check.
+	Label StageState `json:"-"`
 	// HasOnlyCounts is set if Text counts what the stage has, and so does not explain a status other than ok.
 	HasOnlyCounts bool `json:"-"`
 	// NotPasted names the facts, such as "the groups on a", if Text says only that pasted output lacks them.
 	NotPasted string `json:"-"`
 }
-
-// LabelNothingChecked is the Label of a stage that had nothing to check.
-const LabelNothingChecked = "-"
 
 // SetCounts is SetText for a text that only counts what the stage has.
 func (s *StageStatus) SetCounts(prefix, text string) {
@@ -303,7 +298,7 @@ type PartitionResult struct {
 	SkippedRecords snapshot.Fact[int64] `json:"skipped,omitzero"`
 	Gone           snapshot.Fact[int64] `json:"gone,omitzero"`
 	Unreplicated   snapshot.Fact[int64] `json:"notMirrored,omitzero"`
-	Status         string               `json:"status"` // ok, moving (work is pending), unknown, or the code of the root-cause finding
+	Status         PartitionStatus      `json:"status"`
 	Unknown        map[string]string    `json:"unknown,omitempty"`
 	TargetState    string               `json:"targetState,omitempty"` // state of the group on the target
 	Note           string               `json:"note,omitempty"`        // short explanation of Status, such as the filter that excludes the group
@@ -453,7 +448,7 @@ func (r *Report) IsInconclusive() bool {
 		return true
 	}
 	for _, l := range r.Stages {
-		if l.Status == "unknown" {
+		if l.Status == StageUnknown {
 			return true
 		}
 	}
@@ -468,12 +463,14 @@ func (r *Report) IsInconclusive() bool {
 // IsInDoubt reports whether a flow is among the reasons why the diagnosis is inconclusive. An offset that only the records
 // could confirm does not count: without a state file, that holds for each exact offset that follow has committed.
 func (r *Report) IsInDoubt(flow string) bool {
-	isStageUnknown := func(s StageStatus) bool { return s.Flow == flow && s.Status == "unknown" && s.Stage != StageAccuracy }
+	isStageUnknown := func(s StageStatus) bool {
+		return s.Flow == flow && s.Status == StageUnknown && s.Stage != StageAccuracy
+	}
 	maybeStopped := func(f FlowInfo) bool {
 		return f.Name == flow && f.SignOfStop != "" && f.Purpose.Basis != mm2.ByHistory.String()
 	}
 	isUnexplained := func(g GroupOutcome) bool {
-		return g.Flow == flow && g.Code == "" && (g.Stalled || g.Outcome == OutcomeUnknown && g.Holdup != HoldupComparison)
+		return g.Flow == flow && g.Code == 0 && (g.Stalled || g.Outcome == OutcomeUnknown && g.Holdup != HoldupComparison)
 	}
 	isQuestion := func(f Finding) bool { return f.Flow == flow && f.isQuestion() }
 	return slices.ContainsFunc(r.Stages, isStageUnknown) || slices.ContainsFunc(r.Flows, maybeStopped) ||

@@ -14,7 +14,7 @@ func (d *Diagnosis) FaultsOf(r Row) chain.Faults {
 	row, faults := r.Partition, chain.Faults{}
 	for _, fd := range check.Covering(d.faults(), check.KeyOfRow(row)) {
 		isOnlyRisk := isBackgroundFinding(fd) || isRiskToRecords(fd) || !concernsRow(fd, row)
-		if fd.CodeText == r.Result.Status || !isOnlyRisk {
+		if fd.Code == r.Result.Status.Code || !isOnlyRisk {
 			stage := stageOfBrokenLink(fd, row)
 			faults[stage] = max(faults[stage], fd.Severity)
 		}

@@ -26,14 +26,17 @@ const (
 )
 
 // lossKey identifies the findings that are the status of a group partition.
-type lossKey struct{ flow, code string }
+type lossKey struct {
+	flow string
+	code finding.Code
+}
 
 // findingsWithLoss returns the findings that leave some group without records or without an offset.
 func findingsWithLoss(rows []finding.PartitionResult) map[lossKey]bool {
 	hasLoss := map[lossKey]bool{}
 	for i := range rows {
 		if row := &rows[i]; outcome.Rank(row.Outcome) >= outcome.Rank(finding.OutcomeNoOffset) {
-			hasLoss[lossKey{row.Flow, row.Status}] = true
+			hasLoss[lossKey{row.Flow, row.Status.Code}] = true
 		}
 	}
 	return hasLoss
@@ -54,7 +57,7 @@ func (r *reported) urgency(hasLoss map[lossKey]bool) urgency {
 		return mayHaveImpact
 	case r.Kind == finding.KindTransient, isOnlyFigure(&r.Finding):
 		return isBackground
-	case hasLoss[lossKey{r.Flow, r.CodeText}]:
+	case hasLoss[lossKey{r.Flow, r.Code}]:
 		return costsRecords
 	case isBackgroundFinding(&r.Finding) && len(r.Consequences) == 0:
 		return isBackground

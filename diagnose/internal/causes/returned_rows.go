@@ -35,7 +35,7 @@ func (e *Explainer) buildReturnedRows(f *flow.Flow, into []finding.PartitionResu
 			accept(row, a, codes.CommitOnForeignRemoteTopic, reason)
 		case decision.IsFault() && cause != nil:
 			attachCause(row, a, cause)
-		case a.Status == outcome.StatusUnknown:
+		case a.Status == finding.PartitionUnknown:
 			e.recordUnknownRow(f, returned.Row, a)
 		}
 		setOutcome(row, decision)

@@ -27,7 +27,7 @@ func baseRow(f *flow.Flow, partition flow.GroupPartition, a outcome.Assessment, 
 		TargetGroup: partition.Group,
 		Partition:   partition.Part,
 		Disposition: a.Disposition,
-		Status:      a.Status,
+		Status:      finding.PartitionStatus{State: a.Status},
 		Note:        a.Note,
 	}
 	unknown := map[string]string{}
@@ -45,7 +45,7 @@ func baseRow(f *flow.Flow, partition flow.GroupPartition, a outcome.Assessment, 
 	if g, st := partition.TargetGroup().Get(); st == snapshot.Known {
 		row.TargetState = string(g.State.ValueOr(""))
 	}
-	if a.Status == outcome.StatusUnknown && a.UnknownKey != "" {
+	if a.Status == finding.PartitionUnknown && a.UnknownKey != "" {
 		unknown[a.UnknownKey] = a.UnknownReason.String()
 	}
 	row.Unknown = usual

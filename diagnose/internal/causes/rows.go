@@ -38,14 +38,14 @@ func (e *Explainer) buildRows(f *flow.Flow, into []finding.PartitionResult) []Ro
 		causes[i] = e.causeOf(partition, a, findings)
 		if causes[i] != nil {
 			attachCause(row, a, causes[i])
-		} else if a.Status == outcome.StatusBlocked {
+		} else if a.Status == finding.PartitionBlocked {
 			a.UnknownReason = e.setStatusWithoutCause(row, partition, a)
 		}
 		setOutcome(row, decision.Worsen(objectionTo(row, a, causes[i])))
 		if duplicates := row.Resume.Duplicates; duplicates != nil && !duplicates.IsZeroCount() {
 			row.DuplicateParts = outcome.SplitDuplicates(partition)
 		}
-		if row.Status == outcome.StatusUnknown {
+		if row.Status.State == finding.PartitionUnknown {
 			unknown[i] = a
 		}
 		if lacksTheSame := i > 0 && len(row.Unknown) > len(usual) && maps.Equal(row.Unknown, into[i-1].Unknown); lacksTheSame {
@@ -60,7 +60,7 @@ func (e *Explainer) buildRows(f *flow.Flow, into []finding.PartitionResult) []Ro
 			accept(row.Result, outcome.Assessment{}, c.finding.Code, c.acceptReason)
 			setOutcome(row.Result, outcome.Decide(row.Partition))
 		} else if c != nil {
-			row.Result.Status, row.Result.Disposition = c.finding.CodeText, finding.DispositionFaulty
+			row.Result.Status, row.Result.Disposition = finding.PartitionStatus{Code: c.finding.Code}, finding.DispositionFaulty
 		} else if a, isUnknown := unknown[i]; isUnknown {
 			e.recordUnknownRow(f, row.Partition, a)
 		}
@@ -115,10 +115,10 @@ func (e *Explainer) causeOf(row flow.GroupPartition, a outcome.Assessment, findi
 	}
 	key := check.KeyOfRow(row)
 	cause := ownCause(row, a, findings.own[key])
-	if cause == nil && (a.Status != outcome.StatusOK || outcome.AreRecordsFailing(row)) {
+	if cause == nil && (a.Status != finding.PartitionOK || outcome.AreRecordsFailing(row)) {
 		cause = e.breakageOnPath(row, a, check.Covering(findings.wide, key))
 	}
-	if cause == nil && findings.ignoredSync != nil && a.Status == outcome.StatusOK && !row.TargetOffset().Known() {
+	if cause == nil && findings.ignoredSync != nil && a.Status == finding.PartitionOK && !row.TargetOffset().Known() {
 		return findings.ignoredSync // an expired commit needs no translation, but that is no sign of a working standby
 	}
 	if a.Disposition != finding.DispositionIntended && (cause == nil || cause.finding.Severity < finding.Error) {
@@ -143,10 +143,10 @@ func ownCause(row flow.GroupPartition, a outcome.Assessment, own []*candidate) (
 // around has indexes into Explainer.candidates.
 func (e *Explainer) breakageOnPath(row flow.GroupPartition, a outcome.Assessment, around []int) (cause *candidate) {
 	lastAwaited := max(a.Stage, finding.StageCheckpoints)
-	if a.Status == outcome.StatusOK { // its offset is up to date, so it waits only for records
+	if a.Status == finding.PartitionOK { // its offset is up to date, so it waits only for records
 		lastAwaited = finding.StageReplication
 	}
-	isOpen := a.Status != outcome.StatusOK && a.Status != outcome.StatusPending
+	isOpen := a.Status != finding.PartitionOK && a.Status != finding.PartitionPending
 	slices.Sort(around) // on a tie, the earliest finding wins
 	for _, n := range around {
 		c := e.candidates[n]
@@ -174,7 +174,7 @@ func graverCause(a, b *candidate) *candidate {
 // leavesCheckpointOpen reports whether a finding is ignored offset sync, and the partition has no current checkpoint either. Whoever
 // fails over without offset sync relies on that.
 func leavesCheckpointOpen(c *candidate, a outcome.Assessment) bool {
-	lacksCheckpoint := a.Status != outcome.StatusOK && a.Stage < finding.StageCommit
+	lacksCheckpoint := a.Status != finding.PartitionOK && a.Stage < finding.StageCommit
 	return lacksCheckpoint && c.finding.Code == codes.GroupOffsetSyncDisabled && c.acceptReason != ""
 }
 
@@ -204,7 +204,7 @@ const acceptedPrefix = "accepted: "
 
 // accept takes a row out of the verdict, for the reason that the operator has given.
 func accept(row *finding.PartitionResult, a outcome.Assessment, code finding.Code, reason string) {
-	row.Status, row.Disposition = code.String(), finding.DispositionIntended
+	row.Status, row.Disposition = finding.PartitionStatus{Code: code}, finding.DispositionIntended
 	row.Note, row.Accepted = acceptedPrefix+reason, true
 	delete(row.Unknown, a.UnknownKey)
 }
@@ -215,13 +215,13 @@ func attachCause(row *finding.PartitionResult, a outcome.Assessment, cause *cand
 	case cause.acceptReason != "":
 		accept(row, a, cause.finding.Code, cause.acceptReason)
 	case cause.finding.Severity >= finding.Warning:
-		row.Status, row.Disposition = cause.finding.CodeText, finding.DispositionFaulty
+		row.Status, row.Disposition = finding.PartitionStatus{Code: cause.finding.Code}, finding.DispositionFaulty
 		if a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonNeedsSecondSnapshot {
 			delete(row.Unknown, a.UnknownKey) // the finding replaces the remark that a second snapshot is needed
 			row.Note = ""
 		}
-	case a.Status != outcome.StatusUnknown: // an info finding leaves the status unknown
-		row.Status = cause.finding.CodeText
+	case a.Status != finding.PartitionUnknown: // an info finding leaves the status unknown
+		row.Status = finding.PartitionStatus{Code: cause.finding.Code}
 	}
 }
 
@@ -229,10 +229,10 @@ func attachCause(row *finding.PartitionResult, a outcome.Assessment, cause *cand
 func (e *Explainer) setStatusWithoutCause(row *finding.PartitionResult, partition flow.GroupPartition, a outcome.Assessment) *snapshot.UnknownReason {
 	reason := e.startupUnknownReason(partition, a)
 	if reason == nil && a.MayBeStarting() { // no check found a fault, so assume that the flow has just started
-		row.Status, row.Disposition = outcome.StatusPending, finding.DispositionExpected
+		row.Status, row.Disposition = finding.PartitionStatus{State: finding.PartitionPending}, finding.DispositionExpected
 		return nil
 	}
-	row.Status, row.Disposition = outcome.StatusUnknown, finding.DispositionUnknown
+	row.Status, row.Disposition = finding.PartitionStatus{State: finding.PartitionUnknown}, finding.DispositionUnknown
 	return cmp.Or(reason, snapshot.Undetermined(a.Note+", and no cause was found"))
 }
 
@@ -256,7 +256,7 @@ func (e *Explainer) startupUnknownReason(row flow.GroupPartition, a outcome.Asse
 // objectionTo returns what the checks hold against the outcome of a row. cause may be nil.
 func objectionTo(row *finding.PartitionResult, a outcome.Assessment, cause *candidate) outcome.Objection {
 	switch {
-	case cause == nil && a.Status == outcome.StatusBlocked && row.Status == outcome.StatusUnknown:
+	case cause == nil && a.Status == finding.PartitionBlocked && row.Status.State == finding.PartitionUnknown:
 		return outcome.NotChecked
 	case cause == nil:
 		return outcome.NoObjection

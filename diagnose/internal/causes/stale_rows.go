@@ -48,7 +48,7 @@ func (e *Explainer) buildStaleRows(f *flow.Flow, into []finding.PartitionResult)
 			attachCause(row, a, cause)
 		case stale.Effect == uncommitted.SkipsUnlessExpired && doubts[row.Group] != nil:
 			attachCause(row, a, doubts[row.Group])
-		case a.Status == outcome.StatusUnknown:
+		case a.Status == finding.PartitionUnknown:
 			e.recordUnknownRow(f, stale.Row, a)
 		}
 		setOutcome(row, decision)

@@ -73,9 +73,9 @@ func setStates(c *finding.Chain, row flow.GroupPartition, faults Faults) {
 // stateOfUnfinished is for the link at which MirrorMaker 2 has more to do. Under traffic there always is one.
 func stateOfUnfinished(ofOffsets finding.LinkState, d outcome.Decision) finding.LinkState {
 	switch a := d.Assessment; {
-	case a.Status == outcome.StatusOK:
+	case a.Status == finding.PartitionOK:
 		return ofOffsets
-	case a.Status == outcome.StatusUnknown, d.Outcome == finding.OutcomeUnknown:
+	case a.Status == finding.PartitionUnknown, d.Outcome == finding.OutcomeUnknown:
 		return finding.LinkUnknown
 	case a.Link.IsOverdue(), a.Link.IsDelayed, ofOffsets != finding.LinkOK:
 		return finding.LinkPending

@@ -34,7 +34,7 @@ func chains(d *causes.Diagnosis) []finding.Chain {
 	for n, rows := range slices.Concat(own, returned) {
 		for i := range rows {
 			c := chainChoice{Row: &rows[i], isReturned: n >= len(own)}
-			c.isLeading = c.Result.Disposition == finding.DispositionFaulty && len(findings) > 0 && c.Result.Status == findings[0].CodeText
+			c.isLeading = c.Result.Disposition == finding.DispositionFaulty && len(findings) > 0 && c.Result.Status.Code == findings[0].Code
 			key := check.KeyOfRow(c.Partition)
 			c.quotedBy = slices.Min(append(check.Covering(quoted, key), len(findings)))
 			c.isLeading = c.isLeading || c.quotedBy == 0 && len(findings) > 0

@@ -71,7 +71,7 @@ func doubtOfReplicated(row causes.Row) (kind finding.RecordDoubtKind, offsets in
 		kind = finding.UnvouchedOffset // the target may have deleted its next records
 	}
 	// The fix would turn sync on, which may be off because the checkpoints skip records.
-	if row.Result.Status == codes.GroupOffsetSyncDisabled.String() && offsetbounds.CheckpointAssumesRepeats(partition) {
+	if row.Result.Status.Code == codes.GroupOffsetSyncDisabled && offsetbounds.CheckpointAssumesRepeats(partition) {
 		return max(kind, finding.PassedSurplus), offsets
 	}
 	if resume.TargetOffset == nil || offsetbounds.IsTargetOffsetProved(partition) {

@@ -25,19 +25,19 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 		MM2:    releaseInfo(f.PossibleReleases()),
 	}
 	p := activity.StatusOf(f).Process
-	out.Running = [...]string{
-		activity.LivenessUnknown: "untold",
-		activity.LivenessRunning: "yes",
-		activity.LivenessSuspect: "unknown",
-		activity.LivenessLeft:    "no",
-		activity.LivenessDown:    "no",
+	out.Running = [...]finding.ProcessState{
+		activity.LivenessUnknown: finding.ProcessUntold,
+		activity.LivenessRunning: finding.ProcessRunning,
+		activity.LivenessSuspect: finding.ProcessSilent,
+		activity.LivenessLeft:    finding.ProcessStopped,
+		activity.LivenessDown:    finding.ProcessStopped,
 	}[p]
 	if activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
-		out.Running = "no"
+		out.Running = finding.ProcessStopped
 	}
 	purpose := residence.PurposeOf(f)
 	out.Purpose, out.MayBeLeft = finding.PurposeInfo{Kind: purpose.Kind.String(), Basis: purpose.Basis.String()}, purpose.MayBeLeft()
-	if !residence.DepartureOf(f).IsStopExpected() && out.Running != "no" && f.Src.IsListed() {
+	if !residence.DepartureOf(f).IsStopExpected() && out.Running != finding.ProcessStopped && f.Src.IsListed() {
 		out.SignOfStop = activity.StatusOf(f).SignOfStop()
 	}
 	last, _ := activity.LastActivity(f)

@@ -34,7 +34,7 @@ func verdictOfFlow(model *flow.Model, r *finding.Report, f *finding.FlowInfo) fi
 	part.SkippedGroups = lists.Filter(r.SkippedGroups, func(s finding.SkippedGroups) bool { return s.Flow == f.Name })
 	part.Findings = lists.Filter(r.Findings, func(fd finding.Finding) bool {
 		isOfItsCluster := model.IsSameCluster(fd.Subject.Cluster, f.Source.Alias) || model.IsSameCluster(fd.Subject.Cluster, f.Target.Alias)
-		explains := func(g finding.GroupOutcome) bool { return g.Code == fd.CodeText && g.DecidingFlow == fd.Flow }
+		explains := func(g finding.GroupOutcome) bool { return g.Code == fd.Code && g.DecidingFlow == fd.Flow }
 		return fd.Flow == f.Name || fd.Flow == "" && (fd.Subject.Cluster == "" || isOfItsCluster) || slices.ContainsFunc(part.Groups, explains)
 	})
 	if stop := r.SuspectedStop; stop != nil && stop.Flow == f.Name {

@@ -19,7 +19,7 @@ func markIdleFlows(r *finding.Report) {
 	isStopReported := slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool { return isBusy[f.Name] && f.SignOfStop != "" })
 	for i := range r.Flows {
 		f := &r.Flows[i]
-		isInDoubt := slices.ContainsFunc(r.Stages, func(s finding.StageStatus) bool { return s.Flow == f.Name && s.Status == "unknown" })
+		isInDoubt := slices.ContainsFunc(r.Stages, func(s finding.StageStatus) bool { return s.Flow == f.Name && s.Status == finding.StageUnknown })
 		sharesStop := isStopReported && f.SignOfStop != ""
 		f.IsIdle = !isBusy[f.Name] && (!isInDoubt || sharesStop)
 	}

@@ -46,7 +46,7 @@ func isLeftOpenByFindings(r *finding.Report, q *finding.OpenQuestion) bool {
 		return false
 	}
 	return slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool {
-		return g.Flow == q.Flow && g.Group == q.Subject.Group && g.Outcome == finding.OutcomeUnknown && g.Code == ""
+		return g.Flow == q.Flow && g.Group == q.Subject.Group && g.Outcome == finding.OutcomeUnknown && g.Code == 0
 	})
 }
 

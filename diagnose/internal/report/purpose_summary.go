@@ -125,8 +125,8 @@ func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
 		}
 	}
 	for i := range stages[first:] {
-		if s := &stages[int(first)+i]; s.Status == "ok" || s.Status == "unknown" && isOptedOut {
-			s.Status, s.Label = "ok", finding.LabelNothingChecked
+		if s := &stages[int(first)+i]; s.Status == finding.StageOK || s.Status == finding.StageUnknown && isOptedOut {
+			s.Status, s.Label = finding.StageOK, finding.StageUnused
 			s.SetText("", text)
 		}
 	}
@@ -140,13 +140,13 @@ func describeReplication(r *finding.Report) {
 			continue
 		}
 		stage := &r.Stages[i]
-		if isOpen := stage.Status == "unknown" && f.MayLackRecords(); stage.Status != "ok" && !isOpen {
+		if isOpen := stage.Status == finding.StageUnknown && f.MayLackRecords(); stage.Status != finding.StageOK && !isOpen {
 			continue
 		}
 		stage.Label = ""
 		stage.SetCounts("", finding.CountWithNoun(f.Records.Topics, "replicated topic"))
 		if f.MayLackRecords() {
-			stage.Status = "unknown"
+			stage.Status = finding.StageUnknown
 			stage.SetText("", f.Records.Headline())
 		}
 	}

@@ -135,9 +135,9 @@ func sortRows(rows []finding.PartitionResult) {
 			return 0
 		case r.Disposition == finding.DispositionUnknown:
 			return 1
-		case r.Status == outcome.StatusPending:
+		case r.Status.State == finding.PartitionPending:
 			return 2
-		case r.Status != outcome.StatusOK:
+		case r.Status.State != finding.PartitionOK:
 			return 3
 		case r.Disposition == finding.DispositionIntended:
 			return 5

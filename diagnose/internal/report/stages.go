@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
@@ -27,8 +25,8 @@ func stageStatuses(diagnosed causes.Flow, findings []finding.Finding) []finding.
 	for i := range out {
 		l := finding.Stage(i)
 		out[i] = finding.StageStatus{Flow: f.Name(), Stage: l, Name: stageNames[i], Status: stageStatus(diagnosed, l, findings, isNotFound)}
-		if code := cmp.Or(errorThatBlocks(l, rows), causeOfErrorAt(l, f, findings)); out[i].Status != "broken" && code != "" {
-			out[i].Status, out[i].Codes = "broken", []string{code}
+		if code := cmp.Or(errorThatBlocks(l, rows), causeOfErrorAt(l, f, findings)); out[i].Status != finding.StageBroken && code != 0 {
+			out[i].Status, out[i].Codes = finding.StageBroken, []string{code.String()}
 		}
 		for _, fd := range findings {
 			if fd.Flow == f.Name() && fd.Stage == l && fd.Severity >= finding.Warning && !slices.Contains(out[i].Codes, fd.CodeText) {
@@ -39,9 +37,10 @@ func stageStatuses(diagnosed causes.Flow, findings []finding.Finding) []finding.
 	summarizeStages(f, out, rows)
 	describeUnusedStages(f, out)
 	for i := range out {
+		isBrokenByFinding := out[i].Status == finding.StageBroken && len(out[i].Codes) > 0
 		if isNotFound {
 			out[i].SetText("", "not checked, see MM2D-005")
-		} else if out[i].Status == "broken" && len(out[i].Codes) > 0 && out[i].Stage == finding.StageCheckpoints && !slices.ContainsFunc(rows, isChecked) {
+		} else if isBrokenByFinding && out[i].Stage == finding.StageCheckpoints && !slices.ContainsFunc(rows, isChecked) {
 			out[i].SetText("", "see "+out[i].Codes[0])
 		}
 	}
@@ -50,19 +49,19 @@ func stageStatuses(diagnosed causes.Flow, findings []finding.Finding) []finding.
 	return out
 }
 
-// errorThatBlocks returns the code of an error at an earlier stage which keeps some row's link from being renewed, or "".
-func errorThatBlocks(stage finding.Stage, rows []causes.Row) string {
+// errorThatBlocks returns the code of an error at an earlier stage which keeps some row's link from being renewed, or 0.
+func errorThatBlocks(stage finding.Stage, rows []causes.Row) finding.Code {
 	for _, row := range rows {
-		if row.IsBlocked && stageOfStatus(row.Result.Status) < stage && isHeldUpAt(stage, row.Partition) {
-			return row.Result.Status
+		if row.IsBlocked && row.Result.Status.Stage() < stage && isHeldUpAt(stage, row.Partition) {
+			return row.Result.Status.Code
 		}
 	}
-	return ""
+	return 0
 }
 
-// causeOfErrorAt returns the code of the finding under which an error of the stage is listed, or "". While replication is broken,
+// causeOfErrorAt returns the code of the finding under which an error of the stage is listed, or 0. While replication is broken,
 // a missing offset-syncs topic is such an error, although it has no finding.
-func causeOfErrorAt(stage finding.Stage, f *flow.Flow, findings []finding.Finding) string {
+func causeOfErrorAt(stage finding.Stage, f *flow.Flow, findings []finding.Finding) finding.Code {
 	isErrorOfStage := func(x finding.RelatedFinding) bool {
 		entry := finding.LookupSlug(x.Slug)
 		return x.Severity == finding.Error && entry != nil && entry.Stage == stage
@@ -70,10 +69,10 @@ func causeOfErrorAt(stage finding.Stage, f *flow.Flow, findings []finding.Findin
 	for _, fd := range findings {
 		explainsTopic := stage == finding.StageOffsetSyncs && fd.Stage == finding.StageReplication && f.Syncs.Absent()
 		if fd.Flow == f.Name() && fd.Severity == finding.Error && (explainsTopic || slices.ContainsFunc(fd.Consequences, isErrorOfStage)) {
-			return fd.CodeText
+			return fd.Code
 		}
 	}
-	return ""
+	return 0
 }
 
 // isHeldUpAt takes a row with a broken link before the stage. No commit advances behind that, also if none is outstanding.
@@ -89,7 +88,7 @@ func isHeldUpAt(stage finding.Stage, row flow.GroupPartition) bool {
 	return false
 }
 
-func stageStatus(diagnosed causes.Flow, l finding.Stage, findings []finding.Finding, isNotFound bool) string {
+func stageStatus(diagnosed causes.Flow, l finding.Stage, findings []finding.Finding, isNotFound bool) finding.StageState {
 	f, rows, worst := diagnosed.Flow, diagnosed.Rows, finding.Severity(0)
 	for _, fd := range findings {
 		if fd.Flow == f.Name() && fd.Stage == l {
@@ -98,35 +97,35 @@ func stageStatus(diagnosed causes.Flow, l finding.Stage, findings []finding.Find
 	}
 	switch worst {
 	case finding.Error:
-		return "broken"
+		return finding.StageBroken
 	case finding.Warning:
-		return "degraded"
+		return finding.StageDegraded
 	}
 	if isNotFound || isStageUnreadable(diagnosed, l) || l == finding.StageAccuracy && (countUnknownLogEnds(rows) > 0 || f.Syncs.Unknown() && hasTargetOffsets(rows)) {
-		return "unknown"
+		return finding.StageUnknown
 	}
 	moving := false
 	for i := range rows {
 		j := &rows[i]
-		if j.Result.Status == outcome.StatusUnknown && (j.Stage == l || j.Stage < 0) {
-			return "unknown"
+		if j.Result.Status.State == finding.PartitionUnknown && (j.Stage == l || j.Stage < 0) {
+			return finding.StageUnknown
 		}
 		if f.Model.IsFromPaste() && j.Result.Disposition != finding.DispositionIntended && j.Partition.Part >= 0 && !isShownInPaste(l, j.Partition) {
-			return "unknown"
+			return finding.StageUnknown
 		}
 		if l == finding.StageCommit && j.Result.Disposition != finding.DispositionIntended && j.Result.Committed.Target.Unknown() {
-			return "unknown"
+			return finding.StageUnknown
 		}
 		if l == finding.StageReplication && hasLagWithoutProgress(j) {
-			return "unknown"
+			return finding.StageUnknown
 		}
-		isAwaited := j.Result.Status == outcome.StatusPending && (j.Result.Outcome != finding.OutcomeResumes || f.Model.IsFromPaste())
+		isAwaited := j.Result.Status.State == finding.PartitionPending && (j.Result.Outcome != finding.OutcomeResumes || f.Model.IsFromPaste())
 		moving = moving || (j.IsLate || isAwaited) && j.Stage == l
 	}
 	if moving {
-		return "moving"
+		return finding.StagePending
 	}
-	return "ok"
+	return finding.StageOK
 }
 
 // isShownInPaste reports whether pasted CLI output shows that the group partition has completed stage l, such as having a checkpoint.
@@ -233,9 +232,9 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []causes.Row)
 		}
 		if t, st := j.Partition.TargetOffset().Get(); st == snapshot.Known && t >= 0 {
 			withTargetOffset++
-			switch at := stageOfStatus(j.Result.Status); {
+			switch at := j.Result.Status.Stage(); {
 			case j.Result.Disposition != finding.DispositionFaulty || at > finding.StageCommit:
-			case j.Result.Status == codes.FailbackReinjects.String(): // the offsets still advance
+			case j.Result.Status.Code == codes.FailbackReinjects: // the offsets still advance
 			case at < finding.StageCommit:
 				frozen++
 			default:
@@ -285,7 +284,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []causes.Row)
 	}
 	out[3].Facts = finding.NamedValues{{Name: "rows", Value: judgedRows}, {Name: "committed", Value: withTargetOffset}}
 	out[3].SetCounts("", fmt.Sprintf("%s has %s of %s", f.Target, finding.FormatCount(withTargetOffset), committedOffsets))
-	if frozen > 0 && out[3].Status != "ok" {
+	if frozen > 0 && out[3].Status != finding.StageOK {
 		out[3].Text += fmt.Sprintf(", %s of them not advancing", finding.FormatCount(frozen))
 	}
 	if wrong > 0 {
@@ -308,10 +307,10 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []causes.Row)
 		finding.StageCheckpoints: withCheckpoint,
 		finding.StageCommit:      withTargetOffset,
 	} {
-		if s := &out[stage]; s.Status == "ok" && done == 0 {
-			s.Label = finding.LabelNothingChecked
+		if s := &out[stage]; s.Status == finding.StageOK && done == 0 {
+			s.Label = finding.StageUnused
 			if slices.ContainsFunc(rows, func(j causes.Row) bool { return j.Result.Outcome == finding.OutcomePending }) {
-				s.Label = outcome.StatusPending
+				s.Label = finding.StagePending
 			}
 		}
 	}
@@ -343,8 +342,8 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []causes.Row)
 	out[4].Facts = finding.NamedValues{{Name: "beyond the end", Value: beyond}}
 	out[4].Text = "no offset is beyond its log end offset"
 	if withTargetOffset == 0 {
-		if out[4].Text = "no offset to check"; out[4].Status == "ok" {
-			out[4].Label = finding.LabelNothingChecked
+		if out[4].Text = "no offset to check"; out[4].Status == finding.StageOK {
+			out[4].Label = finding.StageUnused
 		}
 	}
 	if f.Model.IsFromPaste() && slices.ContainsFunc(rows, func(j causes.Row) bool { return isChecked(j) && mayBeBelowLogStart(j.Partition) }) {
@@ -360,26 +359,15 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []causes.Row)
 	if withTargetOffset > 0 && beyond == 0 && f.Syncs.Unknown() {
 		out[4].Text = "no offset is beyond its log end offset; further checks need the offset syncs"
 	}
-	if withTargetOffset > 0 && out[4].Status == "degraded" {
+	if withTargetOffset > 0 && out[4].Status == finding.StageDegraded {
 		out[4].Text = "some offsets may not point at the right record"
 	}
-	if beyond == 0 && out[4].Status == "broken" {
+	if beyond == 0 && out[4].Status == finding.StageBroken {
 		out[4].Text = "checkpoints or offsets point at the wrong record"
 	}
 	if beyond > 0 {
 		out[4].Text = fmt.Sprintf("%s beyond the log end offset", finding.CountWithNoun(beyond, "offset"))
 	}
-}
-
-// stageOfStatus returns the stage of a PartitionResult.Status such as "MM2D-304", or StageNone if the status is not a finding code.
-func stageOfStatus(status string) finding.Stage {
-	if digits, isCode := strings.CutPrefix(status, "MM2D-"); isCode {
-		n, _ := strconv.Atoi(digits)
-		if entry := finding.LookupCode(finding.Code(n)); entry != nil {
-			return entry.Stage
-		}
-	}
-	return finding.StageNone
 }
 
 func setNotChecked(stage *finding.StageStatus, facts, cluster string, reason *snapshot.UnknownReason) {
@@ -427,8 +415,9 @@ func addReturnedToStages(f *flow.Flow, stages []finding.StageStatus, rows []caus
 		if row.Result.Resume.TargetOffset != nil && !row.Result.Resume.NeedsCutover {
 			withOffset++
 		}
-		if stage := &stages[max(row.Stage, finding.StageCommit)]; row.Result.Status == outcome.StatusUnknown && stage.Status == "ok" {
-			stage.Status, stage.Label = "unknown", ""
+		stage := &stages[max(row.Stage, finding.StageCommit)]
+		if row.Result.Status.State == finding.PartitionUnknown && stage.Status == finding.StageOK {
+			stage.Status, stage.Label = finding.StageUnknown, ""
 		}
 	}
 	note := fmt.Sprintf("; in topics from %s, %s of %s have one", f.Target, finding.FormatCount(withOffset), finding.FormatCount(len(rows)))
@@ -439,8 +428,8 @@ func addReturnedToStages(f *flow.Flow, stages []finding.StageStatus, rows []caus
 
 // addStaleToStages keeps the accuracy stage from passing while an offset is in doubt.
 func addStaleToStages(stages []finding.StageStatus, rows []causes.Row) {
-	isInDoubt := func(row causes.Row) bool { return row.Result.Status == outcome.StatusUnknown }
-	if stage := &stages[finding.StageAccuracy]; stage.Status == "ok" && slices.ContainsFunc(rows, isInDoubt) {
-		stage.Status, stage.Label = "unknown", ""
+	isInDoubt := func(row causes.Row) bool { return row.Result.Status.State == finding.PartitionUnknown }
+	if stage := &stages[finding.StageAccuracy]; stage.Status == finding.StageOK && slices.ContainsFunc(rows, isInDoubt) {
+		stage.Status, stage.Label = finding.StageUnknown, ""
 	}
 }

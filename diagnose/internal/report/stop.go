@@ -58,11 +58,11 @@ func coverByStop(g *finding.GroupOutcome, stop causes.Stop) {
 		return
 	}
 	if stop.Known != nil {
-		if g.Code == codes.TooManyDuplicates.String() {
-			g.Code = ""
+		if g.Code == codes.TooManyDuplicates {
+			g.Code = 0
 		}
-		g.IsStopped, g.IsOnlyStopped = true, g.Code == ""
-		g.Code = cmp.Or(g.Code, stop.Known.CodeText)
+		g.IsStopped, g.IsOnlyStopped = true, g.Code == 0
+		g.Code = cmp.Or(g.Code, stop.Known.Code)
 	}
 	if stop.Suspected != nil && stop.Suspected.CoversFlow {
 		g.Holdup = finding.StopAt(stop.Suspected.Stage)

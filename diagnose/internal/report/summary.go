@@ -117,7 +117,7 @@ func summarizeOutcomes(model *flow.Model, r *finding.Report, budget int64) {
 // That is the usual state of a busy flow, in which "1 of 2 groups" would read as a fault.
 func onlyTrailsTraffic(r *finding.Report) bool {
 	s := r.Summary
-	isInDoubt := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == "unknown" })
+	isInDoubt := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == finding.StageUnknown })
 	isAtWork := !r.HasStalledPartition() && r.MaxSeverity() < finding.Warning && !isInDoubt && !r.PastedInputs.IsOffline()
 	lacksTopic := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return len(g.ExcludedTopics) > 0 })
 	return s.Outcome == finding.OutcomePending && s.GroupsAwaitingOffset == 0 && !lacksTopic && s.MovedGroups < s.ExpectedGroups && isAtWork
@@ -185,7 +185,7 @@ func qualifyUnconfirmedResume(r *finding.Report) {
 	s := &r.Summary
 	promisesResume := s.ResumingGroups == s.ExpectedGroups && s.MovedGroups < s.ExpectedGroups
 	isAccuracyUnknown := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool {
-		return stage.Stage == finding.StageAccuracy && stage.Status == "unknown"
+		return stage.Stage == finding.StageAccuracy && stage.Status == finding.StageUnknown
 	})
 	qualifier := ""
 	switch {
@@ -250,11 +250,11 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 	case outcome.Rank(s.Outcome) > outcome.Rank(finding.OutcomeDuplicates): // those have their warning
 		return false
 	case r.PastedInputs.IsOffline(): // pasted output cannot show progress, so a pending partition does not count as healthy
-		isPending := func(row finding.PartitionResult) bool { return row.Status == outcome.StatusPending }
+		isPending := func(row finding.PartitionResult) bool { return row.Status.State == finding.PartitionPending }
 		return !r.HasStalledPartition() && !slices.ContainsFunc(r.Partitions, isPending)
 	}
 	return !r.HasStalledPartition() && !slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool {
-		mayBeStopped := f.SignOfStop != "" || f.LastActivity == nil && f.Running != "yes"
+		mayBeStopped := f.SignOfStop != "" || f.LastActivity == nil && f.Running != finding.ProcessRunning
 		return mayBeStopped && slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
 	})
 }

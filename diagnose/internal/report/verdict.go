@@ -42,7 +42,7 @@ func summarizeVerdict(model *flow.Model, r *finding.Report) {
 }
 
 func hasUnknownFact(r *finding.Report) bool {
-	return slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == "unknown" }) ||
+	return slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == finding.StageUnknown }) ||
 		slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.IsInconclusive() })
 }
 

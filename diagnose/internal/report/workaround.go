@@ -52,7 +52,7 @@ func translateWorkaround(rows []causes.Row) *finding.FixStep {
 func groupsThatNeedRewind(rows []causes.Row) map[string]bool {
 	groups := map[string]bool{}
 	for i := range rows {
-		if j := &rows[i]; j.Result.Status == codes.TargetAheadOfCheckpoint.String() && targetOffsetTooHigh(j) {
+		if j := &rows[i]; j.Result.Status.Code == codes.TargetAheadOfCheckpoint && targetOffsetTooHigh(j) {
 			groups[j.Result.Group] = true
 		}
 	}
@@ -93,7 +93,7 @@ func translateHelps(j *causes.Row) bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(codesWithoutWorkaround, func(c finding.Code) bool { return j.Result.Status == c.String() })
+	return !slices.Contains(codesWithoutWorkaround, j.Result.Status.Code)
 }
 
 // needsRecordComparison reports whether the offset syncs leave it open whether the target offset is correct, and comparing records would settle it.
