@@ -18,22 +18,22 @@ import (
 
 // Run diagnoses a snapshot. It also returns the requests for a further snapshot, for example to confirm an error.
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
-	explainer := explain(s, o)
+	problems := findProblems(s, o)
 	if o.FindingsOnly {
-		return &finding.Report{Findings: explainer.Findings()}, nil
+		return &finding.Report{Findings: problems.Findings()}, nil
 	}
-	withAllGroups := sync.OnceValue(func() *causes.Explainer {
+	withAllGroups := sync.OnceValue(func() *causes.Problems {
 		unselected := *s
 		unselected.Scope.Groups, unselected.Scope.Topics = nil, nil
-		return explain(&unselected, o)
+		return findProblems(&unselected, o)
 	})
-	diagnosis := explainer.Diagnose(withAllGroups)
+	diagnosis := causes.Diagnose(problems, withAllGroups)
 	r := report.Of(diagnosis, report.Options{Command: o.Command, Tool: o.Tool, MeasureLag: o.MeasureLag, Launcher: o.Launcher})
 	return r, rechecks.For(diagnosis, r, o.WaitsForCheckpoints)
 }
 
-// explain finds the problems and links them to their causes.
-func explain(s *snapshot.Snapshot, o Options) *causes.Explainer {
+// findProblems runs the checks, and links what they find to its causes.
+func findProblems(s *snapshot.Snapshot, o Options) *causes.Problems {
 	model, notes := modelWithoutLeftoverMembers(s, o)
 	if model.IsWholeDiagnosis {
 		selection.DeselectGroupsOfThirdClusters(model)
@@ -41,5 +41,5 @@ func explain(s *snapshot.Snapshot, o Options) *causes.Explainer {
 	}
 	detected := detect.Run(model, o.OnlyCodes, o.Expect)
 	detected.NotChecked = append(detected.NotChecked, notes...)
-	return causes.NewExplainer(model, detected, causes.Overrides{AcceptReason: o.AcceptReason, SeverityOverride: o.SeverityOverride})
+	return causes.Explain(model, detected, causes.Overrides{AcceptReason: o.AcceptReason, SeverityOverride: o.SeverityOverride})
 }

@@ -12,8 +12,8 @@ import (
 
 // mergeKnownBugsIntoSymptoms avoids reporting a problem twice. If other findings already describe the symptoms of a known bug, they get its KAFKA-
 // number, and the known-bug finding (MM2D-601) is dropped.
-func (e *Explainer) mergeKnownBugsIntoSymptoms() {
-	index := e.indexCandidates()
+func (e *explainer) mergeKnownBugsIntoSymptoms() {
+	index := indexCandidates(e.candidates)
 	kept := lists.Filter(e.candidates, func(c *candidate) bool {
 		return c.finding.Code != codes.KnownBug || !e.mergeBugIntoSymptoms(index, c)
 	})
@@ -23,7 +23,7 @@ func (e *Explainer) mergeKnownBugsIntoSymptoms() {
 // mergeBugIntoSymptoms adds the ID of the known bug r to the findings that are its symptoms. It returns true if they
 // cover all that r reports, so that r can be dropped. For a per-partition bug, r keeps the partitions that have no such
 // finding.
-func (e *Explainer) mergeBugIntoSymptoms(index candidateIndex, r *candidate) bool {
+func (e *explainer) mergeBugIntoSymptoms(index candidateIndex, r *candidate) bool {
 	i := slices.IndexFunc(bugs.ReportingRules, func(x bugs.ReportingRule) bool { return "MM2D-601/"+x.ID == r.finding.ID })
 	if i < 0 {
 		return false

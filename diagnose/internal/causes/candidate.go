@@ -1,7 +1,10 @@
 package causes
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/detect"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/mm2log"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -39,9 +42,16 @@ type candidate struct {
 	isStartupError bool // it is an error in the configuration of a connector that has never worked
 }
 
-// describedFinding returns a copy of the finding, with the text that a check.Describer adds.
+func candidateOf(found detect.Found) *candidate {
+	return &candidate{problem: found.Problem, finding: found.Finding, subject: found.Subject, check: found.Check}
+}
+
+// describedFinding returns a copy of the finding, with the text that a check.Describer adds. Appending to its lists does not touch
+// those of the candidate.
 func (c *candidate) describedFinding() finding.Finding {
 	f := *c.finding
+	f.Subjects, f.Observed, f.ConfirmCommands = slices.Clip(f.Subjects), slices.Clip(f.Observed), slices.Clip(f.ConfirmCommands)
+	f.Bugs, f.CausedBy, f.Consequences = slices.Clip(f.Bugs), slices.Clip(f.CausedBy), slices.Clone(f.Consequences)
 	if d, isDescriber := c.problem.(check.Describer); isDescriber {
 		d.Describe(&f)
 	}
@@ -55,9 +65,9 @@ func (c *candidate) rootCause() *candidate {
 	return c
 }
 
-func (e *Explainer) indexCandidates() candidateIndex {
+func indexCandidates(candidates []*candidate) candidateIndex {
 	i := candidateIndex{map[finding.Code][]*candidate{}, map[finding.Code]map[check.Key][]*candidate{}}
-	for _, r := range e.candidates {
+	for _, r := range candidates {
 		c := r.finding.Code
 		i.byCode[c] = append(i.byCode[c], r)
 		if i.bySubject[c] == nil {

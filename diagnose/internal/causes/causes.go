@@ -1,6 +1,6 @@
-// Package causes relates the findings of the checks to each other and to the groups. It lists each symptom under its root cause,
-// ranks the explanations of what is left, and gives each group partition the gravest cause on its chain: of equals, that of the
-// earliest link.
+// Package causes relates the findings of the checks to each other and to the groups, in two steps. Explain lists each symptom under
+// its root cause. Diagnose decides the row of each group partition, and then writes the findings that explain the rows. Each
+// step returns a value that nothing edits afterwards.
 package causes
 
 import (
@@ -19,28 +19,33 @@ type Overrides struct {
 	SeverityOverride func(*finding.Finding) finding.Severity
 }
 
-// Explainer holds the findings of one diagnosis, each listed under its cause.
-type Explainer struct {
-	model            *flow.Model
-	overrides        Overrides
-	isWhole          bool // all checks run, and not only those that another command has asked for
+// Problems holds what the checks, the log, the walk and the configuration show, each problem listed under its cause. No method
+// modifies it.
+type Problems struct {
+	model     *flow.Model
+	overrides Overrides
+	isWhole   bool // all checks run, and not only those that another command has asked for
+
 	candidates       []*candidate
-	index            candidateIndex // of the candidates, from when they were linked to their causes
 	logFindings      []*candidate   // those of the candidates that report a logged error
 	separateMistakes []*lintFinding // mistakes in the configuration that are findings of their own
-	skips            detect.Skips
+
 	skippedAt        map[finding.Code]detect.Reasons // of each of startupChecks
+	unreadableStages map[*flow.Flow]map[finding.Stage]bool
 	notChecked       detect.NotCheckedList
 }
 
-// NewExplainer adds to what the checks have found the evidence of the log, the walk and the configuration, and links each finding
+// explainer builds Problems, and lasts only as long as Explain.
+type explainer struct {
+	Problems
+	skips detect.Skips // if a cluster is unreachable, there are several for each group partition
+}
+
+// Explain adds to what the checks have found the evidence of the log, the walk and the configuration, and links each problem
 // to its cause.
-func NewExplainer(model *flow.Model, detected detect.Results, o Overrides) *Explainer {
-	e := &Explainer{model: model, overrides: o, isWhole: model.IsWholeDiagnosis, skips: detected.Skips, skippedAt: map[finding.Code]detect.Reasons{}}
+func Explain(model *flow.Model, detected detect.Results, o Overrides) *Problems {
+	e := &explainer{Problems{model: model, overrides: o, isWhole: model.IsWholeDiagnosis}, detected.Skips}
 	e.notChecked.Entries = slices.Clone(detected.NotChecked)
-	for _, code := range startupChecks {
-		e.skippedAt[code] = detected.Skips.Reasons(code)
-	}
 	for _, found := range detected.Found {
 		found.Finding = new(*found.Finding) // a cause takes on the severity of its effects
 		e.addFound(found)
@@ -61,22 +66,43 @@ func NewExplainer(model *flow.Model, detected detect.Results, o Overrides) *Expl
 			o.applyTo(c)
 		}
 	}
-	return e
+	e.summarizeSkips()
+	return new(e.Problems)
 }
 
 // add stores a problem that no check has found, such as one in MirrorMaker 2's log.
-func (e *Explainer) add(c *check.Check, s flow.CheckSubject, p check.Problem) *candidate {
+func (e *explainer) add(c *check.Check, s flow.CheckSubject, p check.Problem) *candidate {
 	return e.addFound(detect.NewFound(c, s, p))
 }
 
-func (e *Explainer) addFound(found detect.Found) *candidate {
-	added := &candidate{problem: found.Problem, finding: found.Finding, subject: found.Subject, check: found.Check}
+func (e *explainer) addFound(found detect.Found) *candidate {
+	added := candidateOf(found)
 	e.candidates = append(e.candidates, added)
 	return added
 }
 
+// summarizeSkips keeps what later steps need to know about the checks that could not run. It lists them as not checked, except on
+// subjects for which an error is reported.
+func (e *explainer) summarizeSkips() {
+	e.skippedAt = map[finding.Code]detect.Reasons{}
+	for _, code := range startupChecks {
+		e.skippedAt[code] = e.skips.Reasons(code)
+	}
+	e.unreadableStages = map[*flow.Flow]map[finding.Stage]bool{}
+	for _, f := range e.model.Flows {
+		e.unreadableStages[f] = e.skips.UnreadableStages(f)
+	}
+	errors := map[check.Key][]*candidate{}
+	for _, c := range e.candidates {
+		if fd := c.finding; c.cause == nil && fd.Severity == finding.Error && fd.Stage != finding.StageNone {
+			errors[check.KeyOf(fd.Flow, fd.Subject)] = []*candidate{c}
+		}
+	}
+	e.skips.AddTo(&e.notChecked, func(k check.Key) bool { return len(check.Covering(errors, k)) > 0 })
+}
+
 // Findings returns the findings alone, without regard to what a failover would do to each group.
-func (e *Explainer) Findings() []finding.Finding { return e.findings(nil) }
+func (p *Problems) Findings() []finding.Finding { return p.findings(nil) }
 
 // applyTo records that the user has chosen to ignore a finding, or to give it another severity.
 func (o Overrides) applyTo(c *candidate) {

@@ -1,6 +1,7 @@
 package causes
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -8,12 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
-// Diagnosis has the independent causes, and the result of each group partition.
+// Diagnosis has the independent causes, and the result of each group partition. Its readers must not modify it.
 type Diagnosis struct {
 	Model    *flow.Model
 	Findings []finding.Finding // the gravest first
 	Flows    []Flow            // in the order of Model.Flows
-	// Results holds what the rows of all flows point to.
+	// Results holds what the rows of all flows point to, those that need attention first.
 	Results    []finding.PartitionResult
 	NotChecked []finding.NotChecked
 	StallClues StallClues
@@ -34,45 +35,52 @@ type Flow struct {
 	IgnoresOffsetSync bool
 }
 
-// StallClues may explain the first group partition that shows no progress, and has no finding yet.
-type StallClues struct {
-	Suspect   string
-	Recurring []finding.LogClue
+// Diagnose decides the row of each group partition, and then writes the findings. withAllGroups returns the problems of the same
+// snapshot without --group.
+func Diagnose(p *Problems, withAllGroups func() *Problems) *Diagnosis {
+	flows, results, escalated := p.judgeFlows()
+	graded, further := p.amended(escalated.amendments), escalated.unexplained
+	for i := range flows {
+		f := &flows[i]
+		if f.Stop = graded.stopOf(f.Flow, f.Rows, withAllGroups); f.Stop.isOfOtherGroups {
+			further = append(further, f.Stop.cause)
+		}
+	}
+	clues, ofStall := p.explainFirstStall(flows)
+	final := p.amended(slices.Concat(escalated.amendments, ofStall), further...)
+	findings := final.findings(results)
+	addFixedReleases(p.model, findings)
+	return &Diagnosis{
+		Model:      p.model,
+		Findings:   findings,
+		Flows:      flows,
+		Results:    results,
+		NotChecked: p.notCheckedWith(flows),
+		StallClues: clues,
+		faults:     sync.OnceValue(final.faultsBySubject),
+	}
 }
 
-// Diagnose assesses every group partition. A bad outcome makes its cause graver, so it may be called only once. withAllGroups
-// returns the Explainer of the same snapshot without --group.
-func (e *Explainer) Diagnose(withAllGroups func() *Explainer) *Diagnosis {
-	e.countSkips()
+// judgeFlows returns the flows with their rows, the results that those point to, and what their outcomes add to the problems.
+func (p *Problems) judgeFlows() (flows []Flow, results []finding.PartitionResult, escalated escalations) {
 	count := 0
-	for _, f := range e.model.Flows {
+	for _, f := range p.model.Flows {
 		count += len(f.GroupPartitions) + len(f.ReturnedPartitions) + len(staleOffsets(f))
 	}
-	d := &Diagnosis{Model: e.model, Results: make([]finding.PartitionResult, count), faults: sync.OnceValue(e.faultsBySubject)}
-	free := d.Results
-	for _, f := range e.model.Flows {
-		own := Flow{Flow: f, UnreadableStages: e.skips.UnreadableStages(f), IgnoresOffsetSync: e.ignoredOffsetSync(f) != nil}
-		own.Rows, free = e.buildRows(f, free), free[len(f.GroupPartitions):]
-		own.Stop = e.findStop(f, own.Rows, withAllGroups)
-		own.ReturnedRows, free = e.buildReturnedRows(f, free), free[len(f.ReturnedPartitions):]
-		if d.StallClues.Suspect == "" && d.StallClues.Recurring == nil {
-			d.StallClues = e.explainStall(own.Rows)
-		}
-		own.StaleRows = e.buildStaleRows(f, free)
-		free = free[len(own.StaleRows):]
-		d.Flows = append(d.Flows, own)
+	results = make([]finding.PartitionResult, count)
+	free := results
+	for _, f := range p.model.Flows {
+		j := p.newRowJudge(f, free)
+		own := Flow{Flow: f, UnreadableStages: p.unreadableStages[f], IgnoresOffsetSync: p.ignoredOffsetSync(f) != nil}
+		own.Rows = j.replicatedRows()
+		own.ReturnedRows = j.returnedRows()
+		own.StaleRows = j.staleRows()
+		flows, free = append(flows, own), j.free
+		escalated.amendments = append(escalated.amendments, j.amendments()...)
+		escalated.unexplained = append(escalated.unexplained, j.unexplained...)
 	}
-	e.skips = nil // if a cluster is unreachable, there are several for each group partition
-	d.Findings = e.findings(d.Results)
-	addFixedReleases(e.model, d.Findings)
-	for _, f := range d.Flows {
-		e.addComparedOffsets(f.ReturnedRows)
-		e.addComparedOffsets(f.StaleRows)
-		e.addComparedOffsets(f.Rows)
-		e.addAssumedDuplicates(f.Rows)
-	}
-	d.NotChecked = e.notChecked.Entries
-	return d
+	sortResults(flows)
+	return flows, results, escalated
 }
 
 // StopOf takes the name of a flow.
@@ -83,15 +91,4 @@ func (d *Diagnosis) StopOf(name string) Stop {
 		}
 	}
 	return Stop{}
-}
-
-// countSkips lists the checks that could not run, except on subjects for which an error is reported.
-func (e *Explainer) countSkips() {
-	errors := map[check.Key][]*candidate{}
-	for _, c := range e.candidates {
-		if fd := c.finding; c.cause == nil && fd.Severity == finding.Error && fd.Stage != finding.StageNone {
-			errors[check.KeyOf(fd.Flow, fd.Subject)] = []*candidate{c}
-		}
-	}
-	e.skips.AddTo(&e.notChecked, func(k check.Key) bool { return len(check.Covering(errors, k)) > 0 })
 }

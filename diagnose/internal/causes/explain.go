@@ -2,7 +2,6 @@ package causes
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/mm2log"
@@ -29,7 +28,7 @@ func (r *reported) stuckConnector() string {
 }
 
 // propose gathers the explanations of a finding from all sources.
-func (e *Explainer) propose(r *reported) []explanation {
+func (p *Problems) propose(r *reported, withNotice candidateIndex) []explanation {
 	proposed := slices.DeleteFunc(slices.Clone(r.first().explanations), func(x explanation) bool { return x.strength >= failedStep })
 	if r.flow() == nil || r.Severity == finding.Info || r.first().isUnmetNeed {
 		return proposed
@@ -39,18 +38,18 @@ func (e *Explainer) propose(r *reported) []explanation {
 	var further []explanation
 	_, isSymptom := jobOfSymptom[r.Code]
 	if r.isOpen() || isSymptom && len(r.CausedBy) == 0 && r.first().logged == nil {
-		further = e.explanationsInLog(s)
+		further = p.explanationsInLog(s)
 	}
 	if len(r.CausedBy) == 0 {
 		if isSymptom || r.Code == codes.TroubleInLog {
-			further = append(further, e.explanationsInSettings(s)...)
+			further = append(further, p.explanationsInSettings(s)...)
 		}
 		if r.Log != "" || len(further) > 0 || !mayJustBeStopped(s.flow) {
 			r.needs = needsOf(s)
 		}
 		further = append(further, explanationsInWalk(r.needs)...)
 	}
-	further = slices.Concat(further, explanationsInOtherGroups(s), e.explanationsInInfos(r))
+	further = slices.Concat(further, explanationsInOtherGroups(s), explanationsInInfos(r, withNotice))
 	if r.isOpen() {
 		return slices.Concat(proposed, further, explanationsInDrift(s), explanationsInQuotas(s), explanationsInBugs(s))
 	}
@@ -66,8 +65,8 @@ func (e *Explainer) propose(r *reported) []explanation {
 }
 
 // explain ranks the explanations of a finding, and writes its cause and clues.
-func (e *Explainer) explain(r *reported) {
-	ranked := e.propose(r)
+func (p *Problems) explain(r *reported, withNotice candidateIndex) {
+	ranked := p.propose(r, withNotice)
 	r.winner = rank(ranked)
 	if !r.winner.namesCause() {
 		r.Cause += r.IfUnexplained
@@ -143,33 +142,4 @@ func logClues(ranked []explanation, limit int) (found []finding.LogClue) {
 		}
 	}
 	return found
-}
-
-// explainStall ranks the explanations of the first group partition that shows no progress, and has no finding yet. If
-// the winner has a finding, that is no longer an aside. It returns the other explanations.
-func (e *Explainer) explainStall(rows []Row) StallClues {
-	at := slices.IndexFunc(rows, func(row Row) bool {
-		isStalled := row.IsLate || row.Result.Resume != nil && row.Result.Resume.Stalled
-		isCommitInDoubt := row.Stage == finding.StageCommit && row.Result.Disposition == finding.DispositionUnknown
-		return isStalled && row.Result.Disposition != finding.DispositionFaulty || isCommitInDoubt
-	})
-	if at < 0 {
-		return StallClues{}
-	}
-	s, resume := symptomOfStall(rows[at]), rows[at].Result.Resume
-	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInDrift(s), explanationsInWalk(needsOf(s)),
-		explanationsInQuotas(s), explanationsInOtherGroups(s))
-	winner := rank(ranked)
-	if c := winner.origin; c != nil && !c.finding.HasGivenSeverity && resume.Stalled && !rows[at].IsLate {
-		c.finding.Severity = max(c.finding.Severity, finding.Warning)
-	}
-	for _, c := range e.logFindings {
-		if c == winner.origin {
-			c.explainsStall = true
-		} else if c.subject.Flow == s.flow && winner.origin == nil && winner.text != "" { // c may lead, and hide the summary
-			text := fmt.Sprintf("for %s-%d, %s", s.row.Topic, s.row.Part, winner.text)
-			c.explanations = append(c.explanations, explanation{strength: suspectFact, text: text})
-		}
-	}
-	return StallClues{cmp.Or(firstSuspect(ranked), winner.text), logClues(ranked, maxLogClues)}
 }

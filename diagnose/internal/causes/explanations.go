@@ -23,8 +23,8 @@ import (
 )
 
 // explanationsInSettings proposes the mistakes in the configuration that no finding has as its cause yet.
-func (e *Explainer) explanationsInSettings(s symptom) (proposed []explanation) {
-	for _, l := range e.separateMistakes {
+func (p *Problems) explanationsInSettings(s symptom) (proposed []explanation) {
+	for _, l := range p.separateMistakes {
 		key := l.original.Key
 		if !l.appliesToFlow(s.flow.Name()) || !l.isSettingInEffect() {
 			continue
@@ -88,13 +88,13 @@ func explanationsInOtherGroups(s symptom) []explanation {
 
 // explanationsInInfos proposes the info findings that can cause r. It is not listed under them, since that would hide it,
 // and a full screen leaves them out.
-func (e *Explainer) explanationsInInfos(r *reported) (proposed []explanation) {
+func explanationsInInfos(r *reported, withNotice candidateIndex) (proposed []explanation) {
 	effect := r.first()
 	isNamed := func(bug string) bool { return slices.Contains(r.Bugs, bug) }
 	for _, rule := range rulesOfEffect[r.Code] {
-		for _, c := range e.index.covering(rule.Cause, effect.finding) {
+		for _, c := range withNotice.covering(rule.Cause, effect.finding) {
 			fd := c.finding
-			isNews := fd.Severity == finding.Info && fd.Notice != "" && c.acceptReason == "" && !slices.ContainsFunc(fd.Bugs, isNamed)
+			isNews := fd.Severity == finding.Info && c.acceptReason == "" && !slices.ContainsFunc(fd.Bugs, isNamed)
 			if isNews && (rule.When == nil || rule.When(c, effect)) {
 				proposed = append(proposed, explanation{strength: suspectFact, text: fd.Notice + " (" + fd.ID + ")"})
 			}
@@ -152,7 +152,7 @@ func suspectOfQuote(fd *finding.Finding) string {
 }
 
 // explanationsInLog proposes each message that concerns the symptom, and that nothing newer contradicts.
-func (e *Explainer) explanationsInLog(s symptom) (proposed []explanation) {
+func (p *Problems) explanationsInLog(s symptom) (proposed []explanation) {
 	f := s.flow
 	if !f.Log.Known() {
 		return nil
@@ -173,8 +173,8 @@ func (e *Explainer) explanationsInLog(s symptom) (proposed []explanation) {
 		case g.Known != nil:
 			x.text = "the log shows that " + g.Known.Meaning + g.ClientsText(f)
 		}
-		if at := slices.IndexFunc(e.logFindings, func(c *candidate) bool { return c.subject.Flow == f && c.logged.IsSameAs(g) }); at >= 0 {
-			x.origin = e.logFindings[at]
+		if at := slices.IndexFunc(p.logFindings, func(c *candidate) bool { return c.subject.Flow == f && c.logged.IsSameAs(g) }); at >= 0 {
+			x.origin = p.logFindings[at]
 		}
 		proposed = append(proposed, x)
 	}

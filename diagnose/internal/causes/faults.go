@@ -23,9 +23,9 @@ func (d *Diagnosis) FaultsOf(r Row) chain.Faults {
 }
 
 // faultsBySubject returns the warnings and errors, including those that are listed under a cause.
-func (e *Explainer) faultsBySubject() map[check.Key][]*finding.Finding {
+func (p *Problems) faultsBySubject() map[check.Key][]*finding.Finding {
 	faults := map[check.Key][]*finding.Finding{}
-	for _, c := range e.candidates {
+	for _, c := range p.candidates {
 		fd := c.finding
 		breaksNoLink := fd.Severity < finding.Warning || fd.Kind == check.KindGap
 		if breaksNoLink || fd.IsLikely || fd.IsInconclusive() || c.rootCause().acceptReason != "" {

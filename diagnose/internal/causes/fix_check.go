@@ -12,8 +12,8 @@ import (
 )
 
 // lintErrors returns the errors in the settings of flows. A fix that would add one is withheld.
-func (e *Explainer) lintErrors(flows []snapshot.Flow) []finding.Finding {
-	all := lint.RunOnSnapshot(flows, mm2.LowestApacheReleaseOf(e.model.Snap.MM2Version))
+func (p *Problems) lintErrors(flows []snapshot.Flow) []finding.Finding {
+	all := lint.RunOnSnapshot(flows, mm2.LowestApacheReleaseOf(p.model.Snap.MM2Version))
 	return slices.DeleteFunc(all, func(f finding.Finding) bool { return f.Severity < finding.Error })
 }
 

@@ -19,7 +19,7 @@ func TestFixThatWouldMakeALoopLosesItsSteps(t *testing.T) {
 	}
 	s.Flows[0].RunningConfig = identity("payments")
 	s.Flows = append(s.Flows, snapshot.Flow{Source: "b", Target: "a", Mode: "dedicated", RunningConfig: identity("orders")})
-	e := &Explainer{model: flow.NewModel(s)}
+	e := &Problems{model: flow.NewModel(s)}
 	f := e.model.Flows[0]
 	for topics, loops := range map[string]bool{"payments, orders": true, "payments, refunds": false} {
 		fix := repair.RenderFixes(f, e.lintErrors, repair.MM2Fix("Include it.", 0, repair.SetConfigStep(f, "topics", topics)))[0]

@@ -12,7 +12,7 @@ import (
 )
 
 // addLikelyCauses reports the signs in pasted output that no finding accounts for.
-func (e *Explainer) addLikelyCauses() {
+func (e *explainer) addLikelyCauses() {
 	if !e.model.IsFromPaste() || !e.isWhole {
 		return
 	}

@@ -47,11 +47,11 @@ var rulesOfEffect = func() map[finding.Code][]causeRule {
 }()
 
 // linkCauses lists each finding under the one that explains it best. Indirect consequences go under the root cause.
-func (e *Explainer) linkCauses() {
-	e.index = e.indexCandidates()
+func (e *explainer) linkCauses() {
+	index := indexCandidates(e.candidates)
 	for _, entry := range finding.Codes {
-		for _, effect := range e.index.byCode[entry.Code] {
-			winner := rank(append(e.explanationsInChecks(effect, e.index), effect.explanations...))
+		for _, effect := range index.byCode[entry.Code] {
+			winner := rank(append(e.explanationsInChecks(effect, index), effect.explanations...))
 			if winner.strength < failedStep || effect.cause != nil || winner.origin.rootCause() == effect {
 				continue
 			}
@@ -79,7 +79,7 @@ func (c *candidate) isPossibleStop() bool {
 }
 
 // explanationsInChecks proposes the first finding that causeRules allow as the cause of effect.
-func (e *Explainer) explanationsInChecks(effect *candidate, index candidateIndex) []explanation {
+func (e *explainer) explanationsInChecks(effect *candidate, index candidateIndex) []explanation {
 	for _, rule := range rulesOfEffect[effect.finding.Code] {
 		if effect.isUnmetNeed || effect.stopsFirstStep && rule.Cause != codes.PodNotRunning {
 			continue

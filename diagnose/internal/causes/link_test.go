@@ -64,7 +64,7 @@ func TestEdges(t *testing.T) {
 
 func TestNegativeOffsetStopsOnlyTheCommitsOfItsOwnFlow(t *testing.T) {
 	model := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{{Source: "a", Target: "b"}, {Source: "c", Target: "d"}}})
-	e := &Explainer{model: model}
+	e := &explainer{Problems: Problems{model: model}}
 	add := func(code finding.Code, f *flow.Flow, group string, bugs ...string) *candidate {
 		fd := &finding.Finding{Severity: finding.Error, Subject: finding.Subject{Group: group}, Bugs: bugs}
 		return e.add(&check.Check{Code: code}, flow.CheckSubject{Flow: f}, check.Prebuilt(fd, nil))

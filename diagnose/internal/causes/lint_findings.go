@@ -81,7 +81,7 @@ type lintFinding struct {
 // mergeLintFindings attaches findings about the configuration file to findings about the running clusters, as their
 // cause or file location. The remaining ones are listed separately, mostly as info: a working flow is healthy whatever
 // its file contains.
-func (e *Explainer) mergeLintFindings() {
+func (e *explainer) mergeLintFindings() {
 	lintFindings := e.relevantLintFindings()
 	clusterFindings := e.candidates
 	for _, l := range lintFindings {
@@ -108,7 +108,7 @@ func (e *Explainer) mergeLintFindings() {
 
 // relevantLintFindings returns the lint findings that concern a diagnosed flow, or no flow in particular. If the
 // snapshot has no stored lint findings, it lints the settings of the snapshot's flows.
-func (e *Explainer) relevantLintFindings() (relevant []*lintFinding) {
+func (e *explainer) relevantLintFindings() (relevant []*lintFinding) {
 	snap := e.model.Snap
 	stored, isStored := snap.LintFindings.Value()
 	if !isStored {
@@ -130,12 +130,12 @@ func (e *Explainer) relevantLintFindings() (relevant []*lintFinding) {
 }
 
 // isFlowDiagnosed reports whether the snapshot has the flow or a finding names it, as one about a missing flow does.
-func (e *Explainer) isFlowDiagnosed(name string) bool {
+func (e *explainer) isFlowDiagnosed(name string) bool {
 	return slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool { return f.Name() == name }) ||
 		slices.ContainsFunc(e.candidates, func(c *candidate) bool { return c.finding.Flow == name })
 }
 
-func (e *Explainer) candidateFromLintFinding(r snapshot.LintFinding) *candidate {
+func (e *explainer) candidateFromLintFinding(r snapshot.LintFinding) *candidate {
 	code := finding.Code(r.Code)
 	f := &finding.Finding{
 		Code:         code,
@@ -183,7 +183,7 @@ func (e *Explainer) candidateFromLintFinding(r snapshot.LintFinding) *candidate 
 // l's code or blames l's setting.
 // If it also has l's slug, it gets the user's reason for suppressing l, unless it already has a reason. l is then
 // marked as attached, so that the problem is not listed a second time.
-func (e *Explainer) mergeSameCode(l *lintFinding, clusterFindings []*candidate) {
+func (e *explainer) mergeSameCode(l *lintFinding, clusterFindings []*candidate) {
 	if l.code() == codes.KnownBug && e.model.IsFromPaste() {
 		// The lint finding lists all known bugs of the release, so its file location says nothing about the particular
 		// bug that a check has found. Do not copy it.
@@ -206,7 +206,7 @@ func (e *Explainer) mergeSameCode(l *lintFinding, clusterFindings []*candidate) 
 
 // addAsCause records a problem in the configuration file as the cause of each finding about the clusters that it can
 // produce.
-func (e *Explainer) addAsCause(l *lintFinding, clusterFindings []*candidate) {
+func (e *explainer) addAsCause(l *lintFinding, clusterFindings []*candidate) {
 	if l.original.SuppressionReason != "" || l.hasLiveCheck() {
 		return
 	}
@@ -354,7 +354,7 @@ func (l *lintFinding) isSettingInEffect() bool {
 
 // shouldListSeparately decides whether to report a lint finding that explains none of the problems found on the
 // clusters. Among others, it drops one whose code belongs to a check that has already examined the clusters.
-func (e *Explainer) shouldListSeparately(l *lintFinding, clusterFindings []*candidate) bool {
+func (e *explainer) shouldListSeparately(l *lintFinding, clusterFindings []*candidate) bool {
 	if l.candidate.finding.Severity == finding.Info || l.code() == codes.KnownBug {
 		return false
 	}
@@ -372,7 +372,7 @@ func (e *Explainer) shouldListSeparately(l *lintFinding, clusterFindings []*cand
 
 // separateSeverity returns the severity of a lint warning or error that is listed on its own. It is a warning if the
 // problem may be doing harm, now or later, and otherwise info.
-func (e *Explainer) separateSeverity(l *lintFinding, clusterFindings []*candidate) finding.Severity {
+func (e *explainer) separateSeverity(l *lintFinding, clusterFindings []*candidate) finding.Severity {
 	hasCheckpointsTopic := func(f *flow.Flow) bool { return f.CheckpointSummary.Known() }
 	if e.model.IsFromPaste() && l.mayBreakOffsetSync() && !slices.ContainsFunc(e.model.Flows, hasCheckpointsTopic) {
 		return finding.Warning // the pasted CLI output has no checkpoints to show that the flow works
@@ -410,7 +410,7 @@ func isLoggedProblem(fd *finding.Finding) bool { return fd.Log != "" && fd.Sever
 
 // isCoveredByLiveCheck reports whether the check of the clusters that has the lint finding's code has run, or a
 // connection failure is already reported.
-func (e *Explainer) isCoveredByLiveCheck(l *lintFinding) bool {
+func (e *explainer) isCoveredByLiveCheck(l *lintFinding) bool {
 	isConnectionFailure := func(c *candidate) bool { return c.finding.IsAboutConnection() }
 	if l.code() == codes.FlowNotFound || slices.ContainsFunc(e.candidates, isConnectionFailure) {
 		return true

@@ -19,7 +19,7 @@ import (
 
 // severityAsStartupError returns the severity of the gravest symptom if l can keep a connector from starting, and that
 // connector has never written anything. Otherwise it returns 0.
-func (e *Explainer) severityAsStartupError(l *lintFinding, clusterFindings []*candidate) (severity finding.Severity) {
+func (e *explainer) severityAsStartupError(l *lintFinding, clusterFindings []*candidate) (severity finding.Severity) {
 	mayPreventStart := l.candidate.finding.Severity == finding.Error && l.rule().Has(finding.MayPreventStart)
 	if !mayPreventStart || l.isShownAsCause || l.original.SuppressionReason != "" {
 		return 0
@@ -54,7 +54,7 @@ func (l *lintFinding) concernsSilentConnector(f *flow.Flow) bool {
 }
 
 // leavesNoGroup reports whether l is a mistake in a group filter of a flow whose filters exclude every consumer.
-func (e *Explainer) leavesNoGroup(l *lintFinding) bool {
+func (e *explainer) leavesNoGroup(l *lintFinding) bool {
 	isOfGroupFilter := l.original.Setting == mm2.KeyGroups || l.original.Setting == mm2.KeyGroupsExclude
 	isMisread := l.rule().Has(finding.MayPreventStart) || l.rule().Has(finding.NarrowsFilter)
 	return isOfGroupFilter && isMisread && slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool {

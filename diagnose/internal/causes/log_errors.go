@@ -20,7 +20,7 @@ import (
 // ones are listed as evidence in the last of those findings.
 const maxUnknownErrors = 6
 
-func (e *Explainer) findCandidate(f *flow.Flow, fits func(*finding.Finding) bool) *candidate {
+func (e *explainer) findCandidate(f *flow.Flow, fits func(*finding.Finding) bool) *candidate {
 	if i := slices.IndexFunc(e.candidates, func(x *candidate) bool { return x.subject.Flow == f && fits(x.finding) }); i >= 0 {
 		return e.candidates[i]
 	}
@@ -29,7 +29,7 @@ func (e *Explainer) findCandidate(f *flow.Flow, fits func(*finding.Finding) bool
 
 // isExceptionReported reports whether a check has already reported this Java exception. Such a finding has it as
 // evidence under the name "exception".
-func (e *Explainer) isExceptionReported(f *flow.Flow, exception string) bool {
+func (e *explainer) isExceptionReported(f *flow.Flow, exception string) bool {
 	return exception != "" && e.findCandidate(f, func(fd *finding.Finding) bool { return observedException(fd) == exception }) != nil
 }
 
@@ -43,7 +43,7 @@ func observedException(fd *finding.Finding) string {
 }
 
 // reportLogErrors reports each root cause in the log once: in the finding about the failure that it led to, or else in a new finding.
-func (e *Explainer) reportLogErrors(f *flow.Flow) {
+func (e *explainer) reportLogErrors(f *flow.Flow) {
 	explained := e.explainFailedTasks(f)
 	var unknown []*finding.Finding
 	for _, g := range e.groupLogErrors(f) {
@@ -72,7 +72,7 @@ func (e *Explainer) reportLogErrors(f *flow.Flow) {
 
 // explainFailedTasks looks for a known cause in the stack trace of each failed task, and proposes it for the finding
 // about that task's connector. It returns those findings by the ID of their cause.
-func (e *Explainer) explainFailedTasks(f *flow.Flow) map[string]*candidate {
+func (e *explainer) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 	out := map[string]*candidate{}
 	for _, t := range f.Tasks.ValueOr(nil) {
 		if cause := mm2.MatchFailureCause(t.Trace); t.State == snapshot.Failed && cause != nil {
@@ -86,7 +86,7 @@ func (e *Explainer) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 
 // proposeFatalCause proposes a cause for the flow's finding with the given code. It returns that finding, or nil if
 // there is none or it has a cause already.
-func (e *Explainer) proposeFatalCause(f *flow.Flow, code finding.Code, cause *mm2.FailureCause) *candidate {
+func (e *explainer) proposeFatalCause(f *flow.Flow, code finding.Code, cause *mm2.FailureCause) *candidate {
 	x := e.findCandidate(f, func(fd *finding.Finding) bool {
 		isFailure := fd.Code != codes.CheckpointConnectorNotWorking || fd.Slug == slugs.CheckpointConnectorFailed
 		return fd.Code == code && isFailure && fd.Kind != mm2log.KindCauseKnown && observedException(fd) == ""
@@ -105,7 +105,7 @@ func (e *Explainer) proposeFatalCause(f *flow.Flow, code finding.Code, cause *mm
 }
 
 // findingExplainedBy returns the existing finding that the logged errors in g explain, or nil.
-func (e *Explainer) findingExplainedBy(f *flow.Flow, g *mm2log.ErrorGroup) *candidate {
+func (e *explainer) findingExplainedBy(f *flow.Flow, g *mm2log.ErrorGroup) *candidate {
 	isDenial := g.Cause == mm2.CauseAclDenied && g.Stops != mm2.StoppedWorker
 	x := e.findCandidate(f, func(fd *finding.Finding) bool {
 		if fd.Slug == slugs.TopicRefused && g.Cause == mm2.CauseMissingTopic {
@@ -127,7 +127,7 @@ func (e *Explainer) findingExplainedBy(f *flow.Flow, g *mm2log.ErrorGroup) *cand
 
 // confirmRefusedLogin turns a refused login into a fault of the flow, if MirrorMaker 2 cannot connect to that cluster either.
 // The other troubles in the log then follow from it, and their advice would mislead.
-func (e *Explainer) confirmRefusedLogin(f *flow.Flow, c *flow.Cluster) {
+func (e *explainer) confirmRefusedLogin(f *flow.Flow, c *flow.Cluster) {
 	isRefusal := func(x *candidate) bool {
 		return x.finding.Code == codes.AuthenticationFailed && x.finding.Subject.Cluster == c.Alias
 	}
@@ -151,6 +151,6 @@ func (e *Explainer) confirmRefusedLogin(f *flow.Flow, c *flow.Cluster) {
 	}
 }
 
-func (e *Explainer) groupLogErrors(f *flow.Flow) []*mm2log.ErrorGroup {
+func (e *explainer) groupLogErrors(f *flow.Flow) []*mm2log.ErrorGroup {
 	return mm2log.Errors(f, func(exception string) bool { return e.isExceptionReported(f, exception) })
 }

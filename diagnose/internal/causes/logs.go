@@ -14,7 +14,7 @@ import (
 
 // applyLogMessages adds each recognised message from MirrorMaker 2's log to the findings that it confirms. A logged failure that confirms
 // no finding may become a new one.
-func (e *Explainer) applyLogMessages() {
+func (e *explainer) applyLogMessages() {
 	for _, f := range e.model.Flows {
 		log := f.Log.ValueOr(snapshot.LogSummary{})
 		for i, message := range slices.Concat(log.Problems, log.Events) {
@@ -38,7 +38,7 @@ func (e *Explainer) applyLogMessages() {
 
 // attachLogMessage quotes a log message in each finding that it confirms, unless the finding already quotes one. It
 // reports whether the message confirms any finding.
-func (e *Explainer) attachLogMessage(f *flow.Flow, message snapshot.LogMessage) (heard bool) {
+func (e *explainer) attachLogMessage(f *flow.Flow, message snapshot.LogMessage) (heard bool) {
 	for _, x := range e.candidates {
 		agree := func(a, b string) bool { return a == "" || b == "" || a == b || a == f.TargetTopicName(b) }
 		if x.subject.Flow != f || !slices.Contains(message.Codes, int(x.finding.Code)) || !agree(message.Group, x.finding.Subject.Group) || !agree(message.Topic, x.finding.Subject.Topic) {
@@ -52,12 +52,12 @@ func (e *Explainer) attachLogMessage(f *flow.Flow, message snapshot.LogMessage) 
 }
 
 // addOfLog takes a problem whose finding has its code.
-func (e *Explainer) addOfLog(s flow.CheckSubject, p check.Problem) *candidate {
+func (e *explainer) addOfLog(s flow.CheckSubject, p check.Problem) *candidate {
 	return e.add(&check.Check{Code: p.Finding().Code, Granularity: finding.PerFlow, SplitBy: finding.PerGroup}, s, p)
 }
 
 // reportChurn quotes a series of rebalances or task starts in the finding that it confirms, or else reports it.
-func (e *Explainer) reportChurn(f *flow.Flow) {
+func (e *explainer) reportChurn(f *flow.Flow) {
 	churn := mm2log.Churn(f)
 	if churn == nil {
 		return

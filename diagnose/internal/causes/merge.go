@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // mergeKey is equal for findings that are merged into one. The group or topic is set only if the check uses SplitBy.
@@ -59,11 +60,11 @@ func (r *reported) first() *candidate { return r.merged[0] }
 func (r *reported) flow() *flow.Flow { return r.first().subject.Flow }
 
 // findings returns the merged and sorted findings. It omits those listed under a cause and those that the user has chosen to ignore.
-func (e *Explainer) findings(rows []finding.PartitionResult) []finding.Finding {
-	loud := e.groupsWithProblems()
+func (p *Problems) findings(rows []finding.PartitionResult) []finding.Finding {
+	loud := p.groupsWithProblems()
 	var order []mergeKey
 	merged := map[mergeKey][]*candidate{}
-	for _, c := range e.candidates {
+	for _, c := range p.candidates {
 		if c.cause != nil || c.acceptReason != "" || c.finding.Severity == finding.Info && loud[c.groupKey()] {
 			continue
 		}
@@ -76,17 +77,18 @@ func (e *Explainer) findings(rows []finding.PartitionResult) []finding.Finding {
 	for _, rs := range merged {
 		slices.SortStableFunc(rs, func(a, b *candidate) int { return cmp.Compare(b.finding.Severity, a.finding.Severity) })
 	}
+	withNotice := indexCandidates(lists.Filter(p.candidates, func(c *candidate) bool { return c.finding.Notice != "" }))
 	var all []*reported
 	for _, rs := range mergeByCause(order, merged) {
-		r := e.merge(rs)
-		e.explain(r)
+		r := p.merge(rs)
+		p.explain(r, withNotice)
 		all = append(all, r)
 	}
 	all = withoutRepeats(all)
 	sortFindings(all, findingsWithLoss(rows))
 	out := make([]finding.Finding, len(all))
 	for i, r := range all {
-		e.addFixes(r, all)
+		p.addFixes(r, all)
 		noteOtherSubjects(&r.Finding, r.merged)
 		out[i] = r.Finding
 	}
@@ -102,9 +104,9 @@ func (c *candidate) groupKey() mergeKey {
 }
 
 // groupsWithProblems returns the groupKey of each warning and error. An info finding with the same key is redundant.
-func (e *Explainer) groupsWithProblems() map[mergeKey]bool {
+func (p *Problems) groupsWithProblems() map[mergeKey]bool {
 	out := map[mergeKey]bool{}
-	for _, c := range e.candidates {
+	for _, c := range p.candidates {
 		if c.finding.Severity > finding.Info && c.cause == nil && c.check.SplitBy == finding.PerGroup {
 			out[c.groupKey()] = true
 		}
@@ -113,7 +115,7 @@ func (e *Explainer) groupsWithProblems() map[mergeKey]bool {
 }
 
 // merge combines findings with the same cause into one finding for the report, with their consequences.
-func (e *Explainer) merge(rs []*candidate) *reported {
+func (p *Problems) merge(rs []*candidate) *reported {
 	first := rs[0]
 	out := &reported{Finding: first.describedFinding(), merged: rs, mayBeHarmless: first.mayBeHarmless && len(first.effects) == 0}
 	f := &out.Finding
@@ -144,7 +146,7 @@ func (e *Explainer) merge(rs []*candidate) *reported {
 	if !fixesAllGroups(first) {
 		rs = firstSubjectFindings(rs)
 	}
-	x := check.MergedFinding{Model: e.model, Flow: first.subject.Flow, Finding: f, Subjects: make([]flow.CheckSubject, len(rs))}
+	x := check.MergedFinding{Model: p.model, Flow: first.subject.Flow, Finding: f, Subjects: make([]flow.CheckSubject, len(rs))}
 	for i, r := range rs {
 		x.Subjects[i], x.Problems = r.subject, append(x.Problems, r.problem)
 	}

@@ -16,7 +16,7 @@ import (
 // This file keeps the log, the walk and the linter from asking for what a flow is not meant to do.
 
 // dropFindingsAgainstPurpose applies detect.IsAgainstPurpose to what the log and the walk have found, for which no check was asked.
-func (e *Explainer) dropFindingsAgainstPurpose() {
+func (e *explainer) dropFindingsAgainstPurpose() {
 	isDropped := func(c *candidate) bool {
 		f := c.subject.Flow
 		stopsRecords := c.isUnmetNeed && c.finding.Code == codes.OffsetSyncsMissing // the source connector creates that topic first
@@ -55,7 +55,7 @@ func mayHarmRecords(bugID string) bool {
 }
 
 // isUnwantedMistake reports whether a finding of the linter is only about group offsets, in flows whose offsets are not judged.
-func (e *Explainer) isUnwantedMistake(l snapshot.LintFinding) bool {
+func (e *explainer) isUnwantedMistake(l snapshot.LintFinding) bool {
 	isOfCheckpoints := slices.Equal(connectorsReading(l.Setting), []string{flow.CheckpointConnectorClass})
 	if !isOfCheckpoints && !finding.LintRuleOf(l.Slug).Has(finding.OnlyOffsets) {
 		return false
@@ -65,8 +65,8 @@ func (e *Explainer) isUnwantedMistake(l snapshot.LintFinding) bool {
 }
 
 // ignoredOffsetSync returns the finding that the flow syncs no group offsets, if the operator ignores it. Otherwise it returns nil.
-func (e *Explainer) ignoredOffsetSync(f *flow.Flow) *candidate {
-	for _, c := range e.candidates {
+func (p *Problems) ignoredOffsetSync(f *flow.Flow) *candidate {
+	for _, c := range p.candidates {
 		isSwitchedOff := c.finding.Code == codes.CheckpointConnectorNotWorking || c.finding.Code == codes.GroupOffsetSyncDisabled
 		if c.subject.Flow == f && isSwitchedOff && c.rootCause().acceptReason != "" {
 			return c.rootCause()

@@ -4,17 +4,16 @@ import (
 	"cmp"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
-// buildReturnedRows writes the result of each of f.ReturnedPartitions to the first elements of into.
-func (e *Explainer) buildReturnedRows(f *flow.Flow, into []finding.PartitionResult) []Row {
+// returnedRows returns one row for each of the flow's ReturnedPartitions.
+func (j *rowJudge) returnedRows() []Row {
+	f := j.flow
 	var ofFlow *candidate
 	ofGroup := map[string]*candidate{}
-	for _, c := range e.candidates {
+	for _, c := range j.candidates {
 		switch {
 		case c.subject.Flow != f:
 		case c.finding.Slug == slugs.NoStandbyOffset:
@@ -24,22 +23,17 @@ func (e *Explainer) buildReturnedRows(f *flow.Flow, into []finding.PartitionResu
 		}
 	}
 	rows := make([]Row, len(f.ReturnedPartitions))
-	usual := map[string]string{"exact": notCompared}
 	for i, returned := range f.ReturnedPartitions {
-		decision := outcome.DecideReturned(returned)
-		a, row := decision.Assessment, &into[i]
-		*row = baseRow(f, returned.Row, a, usual)
+		row, decision := returned.Row, outcome.DecideReturned(returned)
+		r := rulingOfFacts(decision.Assessment)
 		reason := f.ReasonToIgnore(slugs.NoStandbyOffset, row.Group, row.Topic)
 		switch cause := cmp.Or(ofGroup[row.Group], ofFlow); {
 		case decision.IsFault() && reason != "":
-			accept(row, a, codes.CommitOnForeignRemoteTopic, reason)
+			r = acceptedRuling(codes.CommitOnForeignRemoteTopic, reason)
 		case decision.IsFault() && cause != nil:
-			attachCause(row, a, cause)
-		case a.Status == finding.PartitionUnknown:
-			e.recordUnknownRow(f, returned.Row, a)
+			r = rulingByCause(decision.Assessment, cause, j.severityOf(cause))
 		}
-		setOutcome(row, decision)
-		rows[i] = Row{Result: row, Partition: returned.Row, Stage: a.Stage}
+		rows[i] = j.newRow(row, decision, r)
 	}
 	return rows
 }

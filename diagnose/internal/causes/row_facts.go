@@ -1,24 +1,39 @@
 package causes
 
 import (
+	"cmp"
 	"maps"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
-	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// This file copies the facts of a group partition into its result.
+// This file writes the result of a group partition.
 
 const notCompared = "records were not compared"
 
-// baseRow builds a PartitionResult from the snapshot, ignoring findings. To save memory, many results share one map as their Unknown field,
-// so clone that field before modifying it.
-func baseRow(f *flow.Flow, partition flow.GroupPartition, a outcome.Assessment, usual map[string]string) finding.PartitionResult {
+func (j *rowJudge) resultOf(partition flow.GroupPartition, decision outcome.Decision, r ruling) finding.PartitionResult {
+	row := factsOf(j.flow, partition, decision.Assessment, j.usualUnknown)
+	row.Status, row.Disposition, row.Note, row.Accepted = r.status, r.disposition, r.note, r.isAccepted
+	if r.settlesUnknown {
+		delete(row.Unknown, decision.Assessment.UnknownKey) // a result with that key has a map of its own
+	}
+	row.Outcome, row.Resume, row.LacksNewRecords = decision.Outcome, decision.Resume, decision.LacksNewRecords()
+	if r.isAccepted {
+		row.Outcome, row.Resume = finding.OutcomeExcluded, &finding.ResumePoint{Why: r.note}
+	}
+	row.Duplicates = exactValue(row.Resume.Duplicates)
+	row.SkippedRecords = exactValue(row.Resume.Skipped)
+	row.Unreplicated = exactValue(row.Resume.Unreplicated)
+	fillComparedOffset(partition, &row)
+	return row
+}
+
+// factsOf returns the part of a result that follows from the snapshot alone. Its Unknown is usual, unless it lacks more.
+func factsOf(f *flow.Flow, partition flow.GroupPartition, a outcome.Assessment, usual map[string]string) finding.PartitionResult {
 	row := finding.PartitionResult{
 		Flow:        f.Name(),
 		Group:       partition.Group,
@@ -26,9 +41,6 @@ func baseRow(f *flow.Flow, partition flow.GroupPartition, a outcome.Assessment, 
 		TargetTopic: partition.TargetTopicName,
 		TargetGroup: partition.Group,
 		Partition:   partition.Part,
-		Disposition: a.Disposition,
-		Status:      finding.PartitionStatus{State: a.Status},
-		Note:        a.Note,
 	}
 	unknown := map[string]string{}
 	row.Committed.Source = reportFact(partition.SourceOffset(), "committed.source", unknown)
@@ -83,48 +95,27 @@ func reportFact[T any](f snapshot.Fact[T], name string, unknown map[string]strin
 	return f
 }
 
-// notCheckedCodeByStage gives the finding code to list under "not checked" when a group partition's status is unknown at a stage.
-var notCheckedCodeByStage = map[finding.Stage]finding.Code{
-	finding.StageReplication: codes.TopicNotReplicated,
-	finding.StageOffsetSyncs: codes.NoSyncForPartition,
-	finding.StageCheckpoints: codes.GroupWithoutCheckpoint,
-	finding.StageCommit:      codes.TargetBehindCheckpoint,
-	finding.StageAccuracy:    codes.NegativeLag,
-}
-
-func (e *Explainer) recordUnknownRow(f *flow.Flow, row flow.GroupPartition, a outcome.Assessment) {
-	s := finding.Subject{Group: row.Group, Topic: row.Topic}
-	n := finding.NotChecked{
-		Check:   notCheckedCodeByStage[max(a.Stage, 0)].String(),
-		Flow:    f.Name(),
-		Subject: &s,
-		Count:   1,
-		Why:     a.UnknownReason.String(),
-		Needs:   neededToDecideText(f, a),
-		// The overview says that MirrorMaker 2 may be stopped, or that its worker was not asked.
-		IsDetail: a.UnknownKey == outcome.FactRunning || f.LacksConnectURL() && !a.UnknownReason.IsRequestFailure(),
+// fillComparedOffset adds the exact target offset, if records were compared.
+func fillComparedOffset(partition flow.GroupPartition, row *finding.PartitionResult) {
+	c := offsetbounds.RecordComparison(partition)
+	if c == nil {
+		return
 	}
-	if o := e.notChecked.Count(n); o.Subject == nil {
-		o.Subject, o.Needs = n.Subject, n.Needs
+	row.Unknown = maps.Clone(row.Unknown) // rows may share the map
+	if c.TargetOffset != nil {
+		row.EvidenceLevel, row.Assumptions, row.SampleSpacing = cmp.Or(c.EvidenceLevel, "unverified"), c.Assumptions, c.SampleSpacing
+	}
+	if c.Exact && c.TargetOffset != nil {
+		row.ExactOffset, row.Basis = snapshot.KnownFact(*c.TargetOffset), "records"
+		delete(row.Unknown, "exact")
+	} else {
+		row.Unknown["exact"] = c.InexactReason
 	}
 }
 
-// neededToDecideText returns what the user must supply or check so that the unknown status of a group partition can be
-// determined, or "".
-func neededToDecideText(f *flow.Flow, a outcome.Assessment) string {
-	switch {
-	case a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonDenied:
-		return "the ACL named in MM2D-003"
-	case a.UnknownKey == outcome.FactRunning:
-		return "checking MirrorMaker 2's process and its log (MM2D-112)"
-	case a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonNeedsSecondSnapshot:
-		return "two snapshots: --observe " + (time.Duration(f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs()) * time.Millisecond).String()
-	case a.UnknownKey == "filters" || a.UnknownKey == "settings":
-		return "the configuration: mm2doctor diagnose mm2.properties"
-	case a.UnknownKey == "mm2Expected":
-		return "--mm2-version"
-	case a.UnknownKey == "checkpoint":
-		return repair.ShowAssignedGroupsCommand(f).Command
+func exactValue(s *finding.CountRange) snapshot.Fact[int64] {
+	if !s.IsExact() {
+		return snapshot.Fact[int64]{}
 	}
-	return ""
+	return snapshot.KnownFact(s.Min)
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/accuracy"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
@@ -26,33 +25,28 @@ func staleOffsets(f *flow.Flow) (stale []outcome.Uncommitted) {
 	return stale
 }
 
-// buildStaleRows writes the result of each of staleOffsets to the first elements of into.
-func (e *Explainer) buildStaleRows(f *flow.Flow, into []finding.PartitionResult) (rows []Row) {
+// staleRows returns one row for each of staleOffsets.
+func (j *rowJudge) staleRows() (rows []Row) {
 	causes, doubts := map[string]*candidate{}, map[string]*candidate{}
-	for _, c := range e.candidates {
+	for _, c := range j.candidates {
 		switch {
-		case c.subject.Flow != f || c.finding.Code != codes.WouldSkipRecords:
+		case c.subject.Flow != j.flow || c.finding.Code != codes.WouldSkipRecords:
 		case c.finding.Kind == accuracy.KindWithoutCommit:
 			causes[c.subject.Group] = c.rootCause()
 		case c.finding.Kind == accuracy.KindMayHaveExpired:
 			doubts[c.subject.Group] = c.rootCause()
 		}
 	}
-	usual := map[string]string{"exact": notCompared}
-	for i, stale := range staleOffsets(f) {
+	for _, stale := range staleOffsets(j.flow) {
 		decision := stale.Decide()
-		a, row := decision.Assessment, &into[i]
-		*row = baseRow(f, stale.Row, a, usual)
-		switch cause := causes[row.Group]; {
+		r := rulingOfFacts(decision.Assessment)
+		switch cause, doubt := causes[stale.Row.Group], doubts[stale.Row.Group]; {
 		case decision.IsFault() && cause != nil:
-			attachCause(row, a, cause)
-		case stale.Effect == uncommitted.SkipsUnlessExpired && doubts[row.Group] != nil:
-			attachCause(row, a, doubts[row.Group])
-		case a.Status == finding.PartitionUnknown:
-			e.recordUnknownRow(f, stale.Row, a)
+			r = rulingByCause(decision.Assessment, cause, j.severityOf(cause))
+		case stale.Effect == uncommitted.SkipsUnlessExpired && doubt != nil:
+			r = rulingByCause(decision.Assessment, doubt, j.severityOf(doubt))
 		}
-		setOutcome(row, decision)
-		rows = append(rows, Row{Result: row, Partition: stale.Row, Stage: a.Stage})
+		rows = append(rows, j.newRow(stale.Row, decision, r))
 	}
 	return rows
 }

@@ -26,7 +26,8 @@ type Stop struct {
 	// AtHome has the groups that the stop covers.
 	AtHome map[string]bool
 
-	cause *candidate // of Known
+	cause           *candidate // of Known
+	isOfOtherGroups bool       // only the groups that --group leaves out show that cause
 }
 
 // Suspicion is the earliest of a flow's jobs for which groups wait in vain. Many groups that stop at once have one cause, which
@@ -39,27 +40,14 @@ type Suspicion struct {
 	IsExplained bool
 }
 
-// findStop also asks the groups that --group leaves out. If only they show a finding that stops the flow, it adds that finding.
-func (e *Explainer) findStop(f *flow.Flow, rows []Row, withAllGroups func() *Explainer) (stop Stop) {
-	if residence.MayBeLeft(f) { // such a flow is meant to be stopped
-		return stop
-	}
-	stop.Suspected = suspectStop(f, rows)
-	if f.Model.IsForMove || !e.isWhole { // a move sets the offsets itself
-		return stop
-	}
-	stop.cause = e.knownStop(f)
-	isIdle := links.HasIdleJob(f)
-	if stop.cause != nil || isIdle {
-		stop.AtHome = groupsAtHome(rows, stop.cause)
-	}
+// stopOf also asks the groups that --group leaves out.
+func (p *Problems) stopOf(f *flow.Flow, rows []Row, withAllGroups func() *Problems) Stop {
+	stop := p.stopOfSelectedGroups(f, rows)
 	isOtherAndRead := func(g snapshot.Group) bool { return !f.IsGroupSelected(g.ID) && len(g.Offsets.OrZero()) > 0 }
-	if isIdle && len(stop.AtHome) > 0 && slices.ContainsFunc(f.Src.Groups().OrZero(), isOtherAndRead) {
-		all := withAllGroups()
-		whole := all.model.Flows[slices.Index(e.model.Flows, f)]
-		wider := all.findStop(whole, all.buildRows(whole, make([]finding.PartitionResult, len(whole.GroupPartitions))), withAllGroups)
+	if len(stop.AtHome) > 0 && links.HasIdleJob(f) && slices.ContainsFunc(f.Src.Groups().OrZero(), isOtherAndRead) {
+		wider := withAllGroups().stopOfFlowAt(slices.Index(p.model.Flows, f))
 		if stop.cause == nil && wider.cause != nil {
-			stop.cause, e.candidates = wider.cause, append(e.candidates, wider.cause)
+			stop.cause, stop.isOfOtherGroups = wider.cause, true
 		}
 		if wider.Suspected != nil && wider.Suspected.CoversFlow {
 			stop.Suspected = wider.Suspected
@@ -69,7 +57,29 @@ func (e *Explainer) findStop(f *flow.Flow, rows []Row, withAllGroups func() *Exp
 		stop.Known = stop.cause.finding
 	}
 	if stop.cause != nil && stop.Suspected != nil {
-		stop.Suspected.IsExplained = e.lacksConnector(f, stop.cause, stop.Suspected.Stage)
+		stop.Suspected.IsExplained = p.lacksConnector(f, stop.cause, stop.Suspected.Stage)
+	}
+	return stop
+}
+
+// stopOfFlowAt judges the rows of one of the model's flows, only to see whether it has stopped.
+func (p *Problems) stopOfFlowAt(index int) Stop {
+	f := p.model.Flows[index]
+	j := p.newRowJudge(f, make([]finding.PartitionResult, len(f.GroupPartitions)))
+	rows := j.replicatedRows()
+	return p.amended(j.amendments()).stopOfSelectedGroups(f, rows)
+}
+
+func (p *Problems) stopOfSelectedGroups(f *flow.Flow, rows []Row) (stop Stop) {
+	if residence.MayBeLeft(f) { // such a flow is meant to be stopped
+		return stop
+	}
+	stop.Suspected = suspectStop(f, rows)
+	if f.Model.IsForMove || !p.isWhole { // a move sets the offsets itself
+		return stop
+	}
+	if stop.cause = p.knownStop(f); stop.cause != nil || links.HasIdleJob(f) {
+		stop.AtHome = groupsAtHome(rows, stop.cause)
 	}
 	return stop
 }
@@ -95,12 +105,12 @@ func suspectStop(f *flow.Flow, rows []Row) (first *Suspicion) {
 
 // lacksConnector reports whether a connector that a stage needs is known not to work. That finding may be listed under its own
 // cause, such as a rejected record.
-func (e *Explainer) lacksConnector(f *flow.Flow, known *candidate, stage finding.Stage) bool {
+func (p *Problems) lacksConnector(f *flow.Flow, known *candidate, stage finding.Stage) bool {
 	isOfNeededConnector := func(c *candidate) bool {
 		return c.finding.Code == codes.SourceConnectorNotWorking || c.finding.Code == codes.CheckpointConnectorNotWorking && stage >= checkpoint
 	}
 	return isOfNeededConnector(known) ||
-		slices.ContainsFunc(e.candidates, func(c *candidate) bool { return c.subject.Flow == f && isOfNeededConnector(c) && c.stopsFlow() })
+		slices.ContainsFunc(p.candidates, func(c *candidate) bool { return c.subject.Flow == f && isOfNeededConnector(c) && c.stopsFlow() })
 }
 
 // stopOfSymptom has the findings on a group that show a stop of the flow if the job does nothing for other groups either.
@@ -110,9 +120,9 @@ var stopOfSymptom = map[finding.Code]finding.Stage{
 }
 
 // knownStop returns the root cause of the gravest finding that stops the flow, or nil.
-func (e *Explainer) knownStop(f *flow.Flow) (gravest *candidate) {
+func (p *Problems) knownStop(f *flow.Flow) (gravest *candidate) {
 	uncommitted := map[string]bool{}
-	for _, c := range e.candidates {
+	for _, c := range p.candidates {
 		if c.subject.Flow != f || !c.stopsFlow() {
 			continue
 		}

@@ -64,7 +64,7 @@ var codesOfNeed = map[steps.Kind][]finding.Code{
 	steps.FreeName:        {codes.RecordsRejected},
 }
 
-func (e *Explainer) explainByWalk(f *flow.Flow) {
+func (e *explainer) explainByWalk(f *flow.Flow) {
 	isMisleading := func(c *candidate) bool {
 		fd := c.finding
 		isOfFlow := c.subject.Flow == f || fd.Subject.Cluster == f.Source || fd.Subject.Cluster == f.Target
@@ -93,7 +93,7 @@ func (e *Explainer) explainByWalk(f *flow.Flow) {
 }
 
 // findLoggedExit returns the finding that quotes the error with which the worker's process ended, or nil.
-func (e *Explainer) findLoggedExit(f *flow.Flow) *candidate {
+func (e *explainer) findLoggedExit(f *flow.Flow) *candidate {
 	if !walk.Of(f).IsWorkerDown() {
 		return nil
 	}
@@ -107,7 +107,7 @@ func (e *Explainer) findLoggedExit(f *flow.Flow) *candidate {
 }
 
 // reportUnmetNeed returns nil if it leaves the need to a check.
-func (e *Explainer) reportUnmetNeed(f *flow.Flow, cause walk.Results) *candidate {
+func (e *explainer) reportUnmetNeed(f *flow.Flow, cause walk.Results) *candidate {
 	need, first := worker.UnmetNeed{Flow: f, Results: cause}, cause[0]
 	isOfCheck := func(fd *finding.Finding) bool {
 		return fd.Severity == finding.Error && slices.Contains(codesOfNeed[first.Kind], fd.Code)
@@ -147,7 +147,7 @@ func codeOfUnmet(r walk.Result) finding.Code {
 }
 
 // proposeFailedStep proposes a finding as the cause of the symptoms of a failed step, and of the steps after it.
-func (e *Explainer) proposeFailedStep(lead *candidate, failed steps.ID, cause walk.Results) {
+func (e *explainer) proposeFailedStep(lead *candidate, failed steps.ID, cause walk.Results) {
 	lead.isUnmetNeed = len(cause) > 0
 	stop := walk.Of(lead.subject.Flow).Stop()
 	isFirst := failed <= steps.WriteSyncs || stop == nil || stop.ID > steps.WriteSyncs
@@ -194,7 +194,7 @@ func heldUpBy(failed steps.ID, cause walk.Results) func(*candidate) bool {
 }
 
 // reportUnstartedWorker reports a worker that has never run a connector, if no finding says so yet.
-func (e *Explainer) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
+func (e *explainer) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 	stop := w.Stop()
 	var tested walk.Results
 	for _, v := range w {

@@ -15,13 +15,13 @@ import (
 
 // addFixes gives a finding the fixes of its winning explanation, or else those of its check. all has the findings of
 // the report, each with its winner.
-func (e *Explainer) addFixes(r *reported, all []*reported) {
+func (p *Problems) addFixes(r *reported, all []*reported) {
 	r.Fixes = reviewedFileFixes(r.flow(), r.Fixes)
 	winner, fixes := r.winner, r.winningFixes(all)
 	var rendered []finding.Fix
 	if len(fixes) > 0 {
-		rendered = repair.RenderFixes(r.flow(), e.lintErrors, fixes)
-		if joint, isJoint := e.jointFix(r, all); isJoint {
+		rendered = repair.RenderFixes(r.flow(), p.lintErrors, fixes)
+		if joint, isJoint := p.jointFix(r, all); isJoint {
 			rendered[0] = joint
 		}
 	}
@@ -54,8 +54,8 @@ func (r *reported) winningFixes(all []*reported) []repair.Fix {
 
 // jointFix returns the fix that r shares with the other causes of a diagnosis whose fixes change the same file or connector.
 // Another command prints only some of the findings.
-func (e *Explainer) jointFix(r *reported, all []*reported) (finding.Fix, bool) {
-	if !e.isWhole || e.model.IsForMove || !r.mayShareFix() {
+func (p *Problems) jointFix(r *reported, all []*reported) (finding.Fix, bool) {
+	if !p.isWhole || p.model.IsForMove || !r.mayShareFix() {
 		return finding.Fix{}, false
 	}
 	leading := make([]repair.Fix, len(all))
@@ -65,7 +65,7 @@ func (e *Explainer) jointFix(r *reported, all []*reported) (finding.Fix, bool) {
 			leading[i].Flow = cmp.Or(fixes[0].Flow, other.flow())
 		}
 	}
-	return repair.RenderJointFix(leading, slices.Index(all, r), e.lintErrors)
+	return repair.RenderJointFix(leading, slices.Index(all, r), p.lintErrors)
 }
 
 // mayShareFix is false for a finding that leads with a fix of check, which has no typed steps.

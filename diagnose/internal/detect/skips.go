@@ -2,6 +2,7 @@ package detect
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -144,4 +145,9 @@ func (l *NotCheckedList) Count(n finding.NotChecked) *finding.NotChecked {
 	l.at[key] = len(l.Entries)
 	l.Entries = append(l.Entries, n)
 	return &l.Entries[len(l.Entries)-1]
+}
+
+// Clone returns a list that goes on counting by itself.
+func (l *NotCheckedList) Clone() *NotCheckedList {
+	return &NotCheckedList{slices.Clone(l.Entries), maps.Clone(l.at)}
 }

@@ -3,10 +3,7 @@
 package report
 
 import (
-	"cmp"
 	"slices"
-	"sort"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -26,7 +23,7 @@ type Options struct {
 	Launcher   string // precedes each suggested mm2doctor command
 }
 
-// Of takes over the findings and results of d, and reorders them: the rows of d must not be used afterwards.
+// Of takes over the findings of d, and reorders them.
 func Of(d *causes.Diagnosis, o Options) *finding.Report {
 	model := d.Model
 	_, topics, _ := selection.Patterns(model)
@@ -54,7 +51,6 @@ func Of(d *causes.Diagnosis, o Options) *finding.Report {
 	}
 	question := mostOpenQuestion(d)
 	r.Partitions = d.Results
-	sortRows(r.Partitions)
 	r.Groups = outcome.OfGroups(model, r.Partitions)
 	for i := range r.Groups {
 		coverByStop(&r.Groups[i], d.StopOf(r.Groups[i].Flow))
@@ -126,30 +122,4 @@ func topicsExcludedOnPurpose(model *flow.Model) (topics []string) {
 // comesFromTarget reports whether a flow leaves a topic out because its records travel the other way.
 func comesFromTarget(row flow.GroupPartition) bool {
 	return !residence.JudgesOffsets(row.Flow) || activity.IsReplicatedBack(row.Flow, row.Topic) == tristate.Yes
-}
-
-func sortRows(rows []finding.PartitionResult) {
-	rank := func(r *finding.PartitionResult) int {
-		switch {
-		case r.Disposition == finding.DispositionFaulty:
-			return 0
-		case r.Disposition == finding.DispositionUnknown:
-			return 1
-		case r.Status.State == finding.PartitionPending:
-			return 2
-		case r.Status.State != finding.PartitionOK:
-			return 3
-		case r.Disposition == finding.DispositionIntended:
-			return 5
-		}
-		return 4
-	}
-	sort.Slice(rows, func(i, j int) bool { // not slices.SortFunc, which would copy two large structs for each comparison
-		a, b := &rows[i], &rows[j]
-		if rank(a) != rank(b) {
-			return rank(a) < rank(b)
-		}
-		return cmp.Or(strings.Compare(a.Flow, b.Flow), strings.Compare(a.Group, b.Group),
-			strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition)) < 0
-	})
 }

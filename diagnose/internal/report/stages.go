@@ -120,7 +120,7 @@ func stageStatus(diagnosed causes.Flow, l finding.Stage, findings []finding.Find
 			return finding.StageUnknown
 		}
 		isAwaited := j.Result.Status.State == finding.PartitionPending && (j.Result.Outcome != finding.OutcomeResumes || f.Model.IsFromPaste())
-		moving = moving || (j.IsLate || isAwaited) && j.Stage == l
+		moving = moving || (j.IsLate() || isAwaited) && j.Stage == l
 	}
 	if moving {
 		return finding.StagePending
