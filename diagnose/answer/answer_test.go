@@ -33,7 +33,7 @@ func skipping(id string, records int64) finding.GroupOutcome {
 
 func late(id string) finding.GroupOutcome {
 	g := group(id, finding.OutcomePending, 0)
-	g.Holdup = finding.HoldupCheckpoints
+	g.OpenLink = finding.StopAt(finding.StageCheckpoints)
 	return g
 }
 
@@ -46,7 +46,7 @@ func TestWhatLeads(t *testing.T) {
 	ahead, paused := codes.TargetAheadOfCheckpoint, fault(codes.CheckpointConnectorNotWorking, failure, finding.Subject{Connector: "c"})
 	loop := fault(codes.FailbackReinjects, failure, finding.Subject{Topic: "orders"})
 	loop.ComesFirst = true
-	stop := &finding.SuspectedStop{Flow: theFlow, Holdup: finding.HoldupCheckpoints}
+	stop := &finding.SuspectedStop{Flow: theFlow, Link: finding.StopAt(finding.StageCheckpoints)}
 	for name, c := range map[string]struct {
 		report finding.Report
 		want   string

@@ -2,7 +2,6 @@ package answer
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -33,7 +32,7 @@ type Case struct {
 	RunsOn, Standby string
 	Effect          Effect
 	Finding         *finding.Finding // the warning or error that explains Effect; it may be nil
-	Holdup          finding.Holdup   // what the groups wait for, if there is no finding
+	OpenLink        finding.OpenLink // where the groups wait, if there is no finding
 	// HasOwnDoubt means that Finding is a stop which covers the groups, but whose end would leave their outcome in doubt.
 	// LacksCheckpoint is set only with it.
 	HasOwnDoubt, LacksCheckpoint bool
@@ -110,7 +109,7 @@ func stateOfFinding(f *finding.Finding) State {
 func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	row := Row{Case: Case{Flow: g.Flow, Finding: cause}, Groups: []string{g.Group}, Total: 1, DueSeconds: g.DueSeconds}
 	row.RunsOn, row.Standby = strings.Join(g.RunsOn, ", "), g.Standby
-	isStopped := slices.Contains(finding.Stops, g.Holdup) || g.Stalled
+	isStopped := g.OpenLink.IsStop() || g.Stalled
 	row.Effect, row.Harm, row.Count = effectOn(g, isStopped)
 	isAwayFromHome := cause != nil && cause.Code == codes.GroupHomeUnknown && row.Effect == MaySkip
 	if cause != nil && cause.Code == codes.GroupActiveOnTarget && !g.Moved || isAwayFromHome {
@@ -122,7 +121,7 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 		row.Harm = min(row.Harm, HasStopped)
 		row.isRightButStopped = g.Outcome == finding.OutcomeResumes && !g.Moved && g.Duplicates.IsZeroCount()
 	}
-	if g.IsOnlyStopped && (row.Effect == Undecided || row.Effect == MaySkip) && g.Holdup == finding.HoldupComparison {
+	if g.IsOnlyStopped && (row.Effect == Undecided || row.Effect == MaySkip) && g.OpenLink.Wait == finding.ForComparison {
 		row.HasOwnDoubt, row.LacksCheckpoint = true, g.LacksCheckpoint
 	}
 	if len(g.ExcludedTopics) > 0 {
@@ -131,7 +130,7 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	if cause != nil {
 		row.Harm, row.State = min(row.Harm, HasExcessDuplicates), stateOfFinding(cause)
 	} else {
-		row.Holdup, row.State = g.Holdup, stateWithoutCause(g, row)
+		row.OpenLink, row.State = g.OpenLink, stateWithoutCause(g, row)
 	}
 	if row.Effect == Skips && row.State != Broken { // the group may have consumed those records on the target
 		row.Effect = MaySkip
@@ -175,7 +174,7 @@ func stateWithoutCause(g *finding.GroupOutcome, row Row) State {
 	switch {
 	case g.Outcome == finding.OutcomeDuplicates:
 		return Degraded
-	case g.Stalled, slices.Contains(finding.Stops, g.Holdup):
+	case g.Stalled, g.OpenLink.IsStop():
 		return Unknown
 	case g.Outcome == finding.OutcomePending:
 		return Pending
@@ -207,7 +206,7 @@ func effectOn(g *finding.GroupOutcome, isStopped bool) (Effect, Harm, *finding.C
 		return MaySkip, LosesRecords, g.Skipped
 	case maySkip && g.Code != 0 && !g.IsOnlyStopped:
 		return MaySkip, MayLoseRecords, g.Skipped
-	case maySkip && (len(g.NotArriving) == 0 || g.Holdup == finding.HoldupComparison):
+	case maySkip && (len(g.NotArriving) == 0 || g.OpenLink.Wait == finding.ForComparison):
 		return MaySkip, IsUndecided, g.Skipped
 	case lacksOffset && g.AwaitsOffset && g.Outcome != finding.OutcomeNoOffset && len(g.NotArriving) > 0:
 		return NoOffsetYet, LacksOffset, nil

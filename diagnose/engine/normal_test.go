@@ -176,16 +176,16 @@ func TestDepartedTestConsumerCountsInAllPartitions(t *testing.T) {
 
 func TestSuspectedStopLeadsWithTheCommandThatDecides(t *testing.T) {
 	for name, want := range map[string]struct {
-		holdup finding.Holdup
-		flag   string
+		link finding.OpenLink
+		flag string
 	}{
-		"paused-150s-addresses": {finding.HoldupCheckpoints, "--connect-url http://127.0.0.1:11050"},
-		"paused-260s-files":     {finding.HoldupCheckpoints, "--connect-url http://127.0.0.1:11050"},
-		"worker-dead-files":     {finding.HoldupProcess, "--connect-url"},
-		"link-cut":              {finding.HoldupReplication, "--observe"},
+		"paused-150s-addresses": {finding.StopAt(finding.StageCheckpoints), "--connect-url http://127.0.0.1:11050"},
+		"paused-260s-files":     {finding.StopAt(finding.StageCheckpoints), "--connect-url http://127.0.0.1:11050"},
+		"worker-dead-files":     {finding.StopAt(finding.StageNone), "--connect-url"},
+		"link-cut":              {finding.StopAt(finding.StageReplication), "--observe"},
 	} {
 		r := wantVerdict(t, name, livedIn(t, name), finding.VerdictUnknown)
-		if stop := r.SuspectedStop; stop == nil || stop.Holdup != want.holdup || answer.Of(r).Stop == nil || !r.IsInDoubt(stop.Flow) {
+		if stop := r.SuspectedStop; stop == nil || stop.Link != want.link || answer.Of(r).Stop == nil || !r.IsInDoubt(stop.Flow) {
 			t.Fatalf("%s: the stop is %+v", name, stop)
 		}
 		if !strings.Contains(r.OpenQuestion.Command, want.flag) || alarmsOf(r) != "" {
@@ -255,7 +255,7 @@ func TestOneOldCheckpointIsNoStopWhileItsTaskWorks(t *testing.T) {
 		if r.Summary.Verdict != tc.want {
 			t.Errorf("%s: %s, want %s: %s", name, r.Summary.Verdict, tc.want, r.Summary.Text)
 		}
-		if got := outcomeOfGroup(t, r, "order-service").Holdup; tc.want == finding.VerdictHealthy && got != finding.HoldupOwnCheckpoint {
+		if got := outcomeOfGroup(t, r, "order-service").OpenLink; tc.want == finding.VerdictHealthy && got.String() != "own-checkpoint" {
 			t.Errorf("%s: the group waits for %q", name, got)
 		}
 	}

@@ -144,3 +144,12 @@ func (d Decision) unknown(why string) Decision {
 	resume.Why = cmp.Or(why, resume.Why)
 	return d.with(finding.OutcomeUnknown, &resume)
 }
+
+// LacksNewRecords reports whether the partition's records do not arrive on the target, with or without a known cause.
+func (d Decision) LacksNewRecords() bool {
+	isSettled := d.Outcome == finding.OutcomeResumes || d.Outcome == finding.OutcomeExcluded
+	if isSettled || d.Resume.Unreplicated == nil || d.Resume.Unreplicated.Min == 0 {
+		return false
+	}
+	return d.Outcome == finding.OutcomeRecordsMissing && !d.Resume.LacksState || areRecordsHeldUp(d.row)
+}

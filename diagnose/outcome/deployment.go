@@ -131,14 +131,16 @@ func keepOwnFault(g *finding.GroupOutcome, own finding.GroupOutcome) {
 	if g.Code == 0 && own.Code != 0 {
 		g.Code, g.DecidingFlow, g.IsStopped, g.IsOnlyStopped = own.Code, own.DecidingFlow, own.IsStopped, own.IsOnlyStopped
 	}
-	if slices.Contains(finding.Stops, own.Holdup) {
-		g.Holdup = own.Holdup
+	if own.OpenLink.IsStop() {
+		g.OpenLink = own.OpenLink
 	}
 }
 
 // isWorse also counts what leaves the outcome as it is for now, such as a stop.
 func isWorse(a, b *finding.GroupOutcome) bool {
-	hasFault := func(g *finding.GroupOutcome) bool { return g.Code != 0 || g.Stalled || g.Holdup != "" }
+	hasFault := func(g *finding.GroupOutcome) bool {
+		return g.Code != 0 || g.Stalled || g.OpenLink.Wait != finding.NoWait
+	}
 	order := slices.Compare(rankOfGroup(*a), rankOfGroup(*b))
 	return order > 0 || order == 0 && hasFault(a) && !hasFault(b)
 }

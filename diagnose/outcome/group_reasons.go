@@ -1,8 +1,6 @@
 package outcome
 
 import (
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
@@ -10,7 +8,6 @@ import (
 // groupReasons gathers from a group's partitions why it has its outcome.
 type groupReasons struct {
 	faulty        *finding.PartitionResult // the worst partition that has a warning or an error
-	heldUp        *finding.PartitionResult // the one with the most telling holdup
 	duplicates    finding.DuplicateParts
 	dueSeconds    int64
 	notArriving   map[kafka.TopicPartition]*finding.CountRange
@@ -21,9 +18,6 @@ type groupReasons struct {
 func (g *groupReasons) add(r *finding.PartitionResult) {
 	if r.Disposition == finding.DispositionFaulty && (g.faulty == nil || Rank(r.Outcome) > Rank(g.faulty.Outcome)) {
 		g.faulty = r
-	}
-	if r.Holdup != "" && (g.heldUp == nil || slices.Compare(holdupWeight(r), holdupWeight(g.heldUp)) > 0) {
-		g.heldUp = r
 	}
 	g.duplicates, g.dueSeconds = g.duplicates.Plus(r.DuplicateParts), max(g.dueSeconds, r.Resume.DueSeconds)
 	if r.LacksNewRecords {
@@ -39,20 +33,9 @@ func (g *groupReasons) add(r *finding.PartitionResult) {
 	}
 }
 
-// holdupWeight puts the earliest stop first, and then the worst outcome.
-func holdupWeight(r *finding.PartitionResult) []int {
-	if at := slices.Index(finding.Stops, r.Holdup); at >= 0 {
-		return []int{len(finding.Stops) - at}
-	}
-	return []int{0, Rank(r.Outcome)}
-}
-
 func (g *groupReasons) writeTo(out *finding.GroupOutcome) {
 	if g.faulty != nil {
 		out.Code = g.faulty.Status.Code
-	}
-	if g.heldUp != nil {
-		out.Holdup = g.heldUp.Holdup
 	}
 	out.DuplicatesFrom, out.DueSeconds, out.NotArriving = g.duplicates.Largest(), g.dueSeconds, g.notArriving
 	out.EmptyWithoutOffset, out.BelowLogStart = g.empty, g.belowLogStart

@@ -99,8 +99,8 @@ func TestRowsAreInTheOrderOfHarm(t *testing.T) {
 	r.Groups = []finding.GroupOutcome{
 		{Group: "fine", Outcome: finding.OutcomeResumes, Duplicates: some},
 		{Group: "frozen", Outcome: finding.OutcomeDuplicates, Duplicates: some, Code: 402},
-		{Group: "stopped", Outcome: finding.OutcomePending, Duplicates: some, Stalled: true, Holdup: finding.HoldupCheckpoints},
-		{Group: "new", Outcome: finding.OutcomePending, AwaitsOffset: true, Holdup: finding.HoldupDiscovery},
+		{Group: "stopped", Outcome: finding.OutcomePending, Duplicates: some, Stalled: true, OpenLink: finding.StopAt(finding.StageCheckpoints)},
+		{Group: "new", Outcome: finding.OutcomePending, AwaitsOffset: true, OpenLink: finding.OpenLink{Stage: finding.StageCheckpoints, Wait: finding.ForDiscovery}},
 		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, Code: 404},
 	}
 	var got []string
@@ -154,10 +154,10 @@ func TestRowsKeepWhatIsWorstOfEachGroup(t *testing.T) {
 	waiting := map[kafka.TopicPartition]*finding.CountRange{{Topic: "orders"}: finding.CountBetween(900, 1200)}
 	r := healthy()
 	r.Groups = []finding.GroupOutcome{
-		{Group: "cut-off", Outcome: finding.OutcomePending, NotArriving: waiting, Holdup: finding.HoldupProcess},
+		{Group: "cut-off", Outcome: finding.OutcomePending, NotArriving: waiting, OpenLink: finding.StopAt(finding.StageNone)},
 		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, NotArriving: waiting, Code: 404},
 		{Group: "tested", Outcome: finding.OutcomeUnknown, Loss: finding.Loss{Skipped: finding.CountBetween(0, 9)}, NotArriving: waiting,
-			Holdup: finding.HoldupComparison},
+			OpenLink: finding.OpenLink{Stage: finding.StageAccuracy, Wait: finding.ForComparison}},
 		{Group: "audit", Outcome: finding.OutcomePending, Duplicates: some, ExcludedTopics: []string{"audit-log"}},
 	}
 	var got []string

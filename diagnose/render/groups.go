@@ -2,7 +2,6 @@ package render
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -82,7 +81,7 @@ func outcomeLabel(g *finding.GroupOutcome) string {
 	if g.Moved && (g.Outcome == finding.OutcomeResumes || g.Outcome == finding.OutcomePending) {
 		return effectTexts[answer.HasMoved]
 	}
-	if g.Outcome == finding.OutcomeResumes && (g.Code != 0 || slices.Contains(finding.Stops, g.Holdup)) {
+	if g.Outcome == finding.OutcomeResumes && (g.Code != 0 || g.OpenLink.IsStop()) {
 		return effectTexts[answer.NotRenewed]
 	}
 	return cmp.Or(outcomeLabels[g.Outcome], "unknown")

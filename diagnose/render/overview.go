@@ -96,7 +96,7 @@ func (p *printer) headline() string {
 	switch {
 	case s.Verdict == "":
 		return "nothing could be checked"
-	case stop != nil && stop.Holdup == finding.HoldupProcess:
+	case stop != nil && stop.IsOfProcess():
 		return p.clean(stop.Flow) + ": " + p.prose(stop.Text) + " (" + codes.SourceConnectorNotWorking.String() + ")"
 	case stop != nil:
 		return p.clean(stop.Flow) + ": " + p.prose(stop.Text)

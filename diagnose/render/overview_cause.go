@@ -113,7 +113,7 @@ func (p *printer) sayOpenQuestion(s *statements) {
 		cause = joinSentences(cause, withPrefix("Likely: ", strings.Join(q.LikelyCauses, "; or ")))
 	}
 	s.say(term.LabelCause, p.prose(withFullStop(cause)))
-	if stop := p.answer.Stop; stop == nil || stop.Holdup != finding.HoldupProcess || down < 0 {
+	if stop := p.answer.Stop; stop == nil || !stop.IsOfProcess() || down < 0 {
 		s.say(term.LabelCause, p.stopWarning())
 	}
 	p.sayClues(s, summary.Recurring, summary.Suspect)
@@ -156,7 +156,7 @@ func (p *printer) describeDoubt() string {
 	isHealthy := p.report.Summary.Verdict == finding.VerdictHealthy || p.report.Summary.IsOnlyPending
 	isOpen := func(g finding.GroupOutcome) bool {
 		if isHealthy { // the rows explain the other waits, but do not name a partition
-			return g.Holdup == finding.HoldupTopic
+			return g.OpenLink.Wait == finding.ForDiscovery && g.OpenLink.Stage == finding.StageReplication
 		}
 		return g.Outcome != finding.OutcomeResumes && g.Outcome != finding.OutcomeExcluded
 	}
@@ -191,7 +191,7 @@ func (p *printer) sayStopBesideLead(s *statements) {
 	}
 	note := statement{label: term.LabelNote, text: p.stopWarning()}
 	if stop, q := p.report.SuspectedStop, p.report.OpenQuestion; stop != nil && q != nil && !confirmsStop(p.answer.Lead, stop) {
-		if stop.Holdup != finding.HoldupProcess {
+		if !stop.IsOfProcess() {
 			note.text = joinSentences(note.text, p.prose("Besides, "+stop.Text+": "+stop.Why))
 		}
 		note.text, note.command = joinSentences(note.text, "This decides:"), q.Command
@@ -201,7 +201,8 @@ func (p *printer) sayStopBesideLead(s *statements) {
 
 // confirmsStop reports whether a finding has proved what is only suspected of other groups' records.
 func confirmsStop(f *finding.Finding, stop *finding.SuspectedStop) bool {
-	return f.Code == codes.ReplicationStalled && stop.Holdup == finding.HoldupReplication && f.Flow == stop.Flow && f.Subject.Topic == stop.Subject.Topic
+	isOfSameTopic := f.Flow == stop.Flow && f.Subject.Topic == stop.Subject.Topic
+	return f.Code == codes.ReplicationStalled && stop.Link.Stage == finding.StageReplication && isOfSameTopic
 }
 
 // stopWarning says that MirrorMaker 2 may be stopped, and whether to start it. It returns "" without a sign of that.

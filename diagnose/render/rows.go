@@ -174,9 +174,10 @@ func (p *printer) reasonsOf(row *answer.Row) (reasons []string) {
 	case row.LacksCheckpoint:
 		reasons = append(reasons, "has no checkpoint")
 	case row.HasOwnDoubt && row.Effect == answer.MaySkip:
-		reasons = append(reasons, holdupLabels[finding.HoldupComparison])
+		reasons = append(reasons, mayBeTooHigh)
 	}
-	switch isInHeadline := row.Finding != nil && row.Finding == p.answer.Lead || row.Finding == nil && stop != nil && row.Holdup == stop.Holdup; {
+	waitsForStop := row.Finding == nil && stop != nil && row.OpenLink == stop.Link
+	switch isInHeadline := row.Finding != nil && row.Finding == p.answer.Lead || waitsForStop; {
 	case isInHeadline:
 	case row.Finding != nil:
 		reasons = append(reasons, answer.Label(row.Finding.Code))
@@ -184,12 +185,12 @@ func (p *printer) reasonsOf(row *answer.Row) (reasons []string) {
 		reasons = append(reasons, answer.Label(codes.GroupTopicFilteredOut))
 	case row.Effect == answer.IsReset:
 		reasons = append(reasons, "idle; records expired")
-	case row.Holdup == finding.HoldupDiscovery && row.DueSeconds > 0:
+	case row.OpenLink.Wait == finding.ForDiscovery && row.OpenLink.Stage == finding.StageCheckpoints && row.DueSeconds > 0:
 		reasons = append(reasons, "new; due within "+finding.FormatAge(row.DueSeconds*1000))
 	case row.Effect == answer.MaySkip:
-		reasons = append(reasons, cmp.Or(holdupLabels[row.Holdup], holdupLabels[finding.HoldupComparison]))
+		reasons = append(reasons, cmp.Or(describeWait(row.OpenLink), mayBeTooHigh))
 	default:
-		reasons = appendUnique(reasons, cmp.Or(holdupLabels[row.Holdup], filterLabels[row.Filter]))
+		reasons = appendUnique(reasons, cmp.Or(describeWait(row.OpenLink), filterLabels[row.Filter]))
 	}
 	if row.LackedTopics > 0 && row.Effect != answer.LacksTopic {
 		reasons = append(reasons, p.describeLackedTopics(row))
@@ -210,16 +211,32 @@ func (p *printer) sayQuestionOfRow(s *statements) {
 	}
 }
 
-var holdupLabels = map[finding.Holdup]string{
-	finding.HoldupProcess:       "MirrorMaker 2 is silent",
-	finding.HoldupReplication:   "records are late",
-	finding.HoldupOffsetSyncs:   "offset syncs are late",
-	finding.HoldupCheckpoints:   "checkpoints are late",
-	finding.HoldupCommits:       "commits are late",
-	finding.HoldupOwnCheckpoint: "waits for a checkpoint",
-	finding.HoldupDiscovery:     "new; not discovered yet",
-	finding.HoldupTopic:         "not on the target yet",
-	finding.HoldupComparison:    "offset may be too high",
+const mayBeTooHigh = "offset may be too high"
+
+// describeWait returns "" if no link is open.
+func describeWait(link finding.OpenLink) string {
+	switch link.Wait {
+	case finding.ForStoppedJob:
+		return stopLabels[link.Stage]
+	case finding.ForDiscovery:
+		if link.Stage == finding.StageReplication {
+			return "not on the target yet"
+		}
+		return "new; not discovered yet"
+	case finding.ForOwnTurn:
+		return "waits for a checkpoint"
+	case finding.ForComparison:
+		return mayBeTooHigh
+	}
+	return ""
+}
+
+var stopLabels = map[finding.Stage]string{
+	finding.StageNone:        "MirrorMaker 2 is silent",
+	finding.StageReplication: "records are late",
+	finding.StageOffsetSyncs: "offset syncs are late",
+	finding.StageCheckpoints: "checkpoints are late",
+	finding.StageCommit:      "commits are late",
 }
 
 var filterLabels = map[finding.ExcludingFilter]string{

@@ -194,9 +194,9 @@ type GroupOutcome struct {
 	LacksOffset bool `json:"-"`
 	// LacksCheckpoint means that a partition with an unknown outcome has no checkpoint.
 	LacksCheckpoint bool `json:"-"`
-	// Holdup says what a group without a Code waits for, and DueSeconds within which time its offset should come.
-	Holdup     Holdup `json:"holdup,omitempty"`
-	DueSeconds int64  `json:"-"`
+	// OpenLink says where a group without a Code waits, and DueSeconds within which time its offset should come.
+	OpenLink   OpenLink `json:"holdup,omitzero"`
+	DueSeconds int64    `json:"-"`
 	// NotArriving counts the unreplicated records of each partition in which they do not arrive. Groups can share those.
 	NotArriving map[kafka.TopicPartition]*CountRange `json:"-"`
 	// DuplicatesFrom names the largest part of Duplicates. It is empty if the chain does not explain them.

@@ -305,9 +305,8 @@ type PartitionResult struct {
 	// Outcome is what a failover at the time of the snapshot would cause. Resume holds the offset and the record counts.
 	Outcome FailoverOutcome `json:"outcome,omitempty"`
 	Resume  *ResumePoint    `json:"start,omitempty"`
-	// LacksNewRecords, Holdup and DuplicateParts are summed up in GroupOutcome.
+	// LacksNewRecords and DuplicateParts are summed up in GroupOutcome.
 	LacksNewRecords bool           `json:"-"`
-	Holdup          Holdup         `json:"-"`
 	DuplicateParts  DuplicateParts `json:"-"`
 	// Accepted is set if the user has chosen to ignore the finding whose code is in Status.
 	Accepted bool `json:"-"`
@@ -470,7 +469,7 @@ func (r *Report) IsInDoubt(flow string) bool {
 		return f.Name == flow && f.SignOfStop != "" && f.Purpose.Basis != mm2.ByHistory.String()
 	}
 	isUnexplained := func(g GroupOutcome) bool {
-		return g.Flow == flow && g.Code == 0 && (g.Stalled || g.Outcome == OutcomeUnknown && g.Holdup != HoldupComparison)
+		return g.Flow == flow && g.Code == 0 && (g.Stalled || g.Outcome == OutcomeUnknown && g.OpenLink.Wait != ForComparison)
 	}
 	isQuestion := func(f Finding) bool { return f.Flow == flow && f.isQuestion() }
 	return slices.ContainsFunc(r.Stages, isStageUnknown) || slices.ContainsFunc(r.Flows, maybeStopped) ||

@@ -16,6 +16,7 @@ type Diagnosis struct {
 	Flows    []Flow            // in the order of Model.Flows
 	// Results holds what the rows of all flows point to, those that need attention first.
 	Results    []finding.PartitionResult
+	Rows       []*Row // one for each of Results
 	NotChecked []finding.NotChecked
 	StallClues StallClues
 
@@ -39,6 +40,7 @@ type Flow struct {
 // snapshot without --group.
 func Diagnose(p *Problems, withAllGroups func() *Problems) *Diagnosis {
 	flows, results, escalated := p.judgeFlows()
+	rows := sortResults(flows)
 	graded, further := p.amended(escalated.amendments), escalated.unexplained
 	for i := range flows {
 		f := &flows[i]
@@ -55,6 +57,7 @@ func Diagnose(p *Problems, withAllGroups func() *Problems) *Diagnosis {
 		Findings:   findings,
 		Flows:      flows,
 		Results:    results,
+		Rows:       rows,
 		NotChecked: p.notCheckedWith(flows),
 		StallClues: clues,
 		faults:     sync.OnceValue(final.faultsBySubject),
@@ -79,7 +82,6 @@ func (p *Problems) judgeFlows() (flows []Flow, results []finding.PartitionResult
 		escalated.amendments = append(escalated.amendments, j.amendments()...)
 		escalated.unexplained = append(escalated.unexplained, j.unexplained...)
 	}
-	sortResults(flows)
 	return flows, results, escalated
 }
 

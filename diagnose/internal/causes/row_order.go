@@ -8,8 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// sortResults puts the results that need attention first. Each row goes on pointing to its own.
-func sortResults(flows []Flow) {
+// sortResults puts the results that need attention first, and returns their rows in that order. Each row goes on pointing to its own.
+func sortResults(flows []Flow) []*Row {
 	var rows byAttention
 	for _, f := range flows {
 		for _, ofKind := range [][]Row{f.Rows, f.ReturnedRows, f.StaleRows} {
@@ -19,6 +19,7 @@ func sortResults(flows []Flow) {
 		}
 	}
 	sort.Sort(rows)
+	return rows
 }
 
 // byAttention sorts rows together with the array of their results, since a sorted copy would take as much memory again. The

@@ -18,6 +18,7 @@ type Row struct {
 	IsBlocked bool          // its cause is an error that holds up the later links
 
 	decision outcome.Decision
+	hasCause bool
 	// isUnchecked and whyUnchecked are those of its ruling.
 	isUnchecked  bool
 	whyUnchecked *snapshot.UnknownReason
@@ -25,6 +26,22 @@ type Row struct {
 
 // IsLate reports whether the deadline of the link at Stage has passed, or may have.
 func (r Row) IsLate() bool { return r.decision.Assessment.Link.IsOverdue() }
+
+// StoppedStage returns the link whose job appears to have stopped, unless a finding explains the row.
+func (r Row) StoppedStage() (_ finding.Stage, isStop bool) {
+	if r.hasCause {
+		return 0, false
+	}
+	return r.decision.StoppedStage()
+}
+
+// OpenLink returns the link at which the row waits, unless a finding explains the row.
+func (r Row) OpenLink() finding.OpenLink {
+	if r.hasCause {
+		return finding.OpenLink{}
+	}
+	return r.decision.OpenLink()
+}
 
 // rowJudge decides the rows of one flow. It writes each row once, and keeps to itself what their outcomes add to the problems.
 type rowJudge struct {
@@ -74,9 +91,7 @@ func (j *rowJudge) replicatedRow(partition flow.GroupPartition, findings flowFin
 		final = ofChecks.blamedOn(blamed)
 	}
 	row := j.newRow(partition, decision, final)
-	if !ofChecks.namesCause() {
-		row.Result.Holdup = decision.Holdup()
-	}
+	row.hasCause = ofChecks.namesCause() // a problem that only reports the outcome does not say why the row waits
 	if duplicates := row.Result.Resume.Duplicates; duplicates != nil && !duplicates.IsZeroCount() {
 		row.Result.DuplicateParts = outcome.SplitDuplicates(partition)
 	}
@@ -89,14 +104,12 @@ func (j *rowJudge) replicatedRow(partition flow.GroupPartition, findings flowFin
 func (j *rowJudge) newRow(partition flow.GroupPartition, decision outcome.Decision, r ruling) Row {
 	result := &j.free[0]
 	*result, j.free = j.resultOf(partition, decision, r), j.free[1:]
-	if !r.namesCause() {
-		result.Holdup = decision.Holdup()
-	}
 	return Row{
 		Result:       result,
 		Partition:    partition,
 		Stage:        decision.Assessment.Stage,
 		decision:     decision,
+		hasCause:     r.namesCause(),
 		isUnchecked:  r.isUnchecked,
 		whyUnchecked: r.whyUnchecked,
 	}

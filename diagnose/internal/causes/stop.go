@@ -90,7 +90,7 @@ func suspectStop(f *flow.Flow, rows []Row) (first *Suspicion) {
 	}
 	coversFlow := false
 	for _, row := range rows {
-		stage, isStop := row.Result.Holdup.StoppedStage()
+		stage, isStop := row.StoppedStage()
 		if !isStop {
 			continue
 		}

@@ -115,13 +115,14 @@ func (c chainChoice) weight() []int64 {
 		}
 		return *cmp.Or(count.Max, &count.Min)
 	}
+	_, isStop := c.StoppedStage()
 	return []int64{
 		oneIf(c.isLeading),
 		-int64(c.quotedBy),
 		oneIf(r.Disposition == finding.DispositionFaulty),
 		oneIf(!c.isReturned && r.Outcome != finding.OutcomeExcluded),
 		oneIf(c.hasRecords()),
-		oneIf(slices.Contains(finding.Stops, r.Holdup)),
+		oneIf(isStop),
 		int64(outcome.Rank(r.Outcome)),
 		oneIf(r.Disposition == finding.DispositionUnknown),
 		oneIf(r.Committed.Source.OrZero() > 0 && !r.Committed.Target.Known()),

@@ -51,11 +51,7 @@ func Of(d *causes.Diagnosis, o Options) *finding.Report {
 	}
 	question := mostOpenQuestion(d)
 	r.Partitions = d.Results
-	r.Groups = outcome.OfGroups(model, r.Partitions)
-	for i := range r.Groups {
-		coverByStop(&r.Groups[i], d.StopOf(r.Groups[i].Flow))
-	}
-	r.Groups = outcome.AcrossFlows(model, r.Groups)
+	r.Groups = groupOutcomes(d)
 	addRecordsOfFlows(r, d, topics)
 	describeReplication(r)
 	summarize(model, r)

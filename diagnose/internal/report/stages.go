@@ -400,7 +400,8 @@ func hasLagWithoutProgress(j *causes.Row) bool {
 	if resume == nil || !resume.Stalled || resume.Unreplicated == nil || resume.Unreplicated.Min == 0 {
 		return false
 	}
-	isLaterStage := j.Result.Holdup == finding.HoldupCheckpoints || j.Result.Holdup == finding.HoldupCommits
+	stage, isStop := j.StoppedStage()
+	isLaterStage := isStop && stage >= finding.StageCheckpoints
 	// Before a move, the lag is a doubt all the same, unless the group is already held back for its duplicates.
 	return !isLaterStage || j.Partition.Flow.Model.IsForMove && !outcome.ExceedsDuplicatesLimit(j.Partition)
 }

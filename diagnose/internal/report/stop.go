@@ -16,12 +16,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-var stopTexts = map[finding.Holdup]string{
-	finding.HoldupProcess:     "MirrorMaker 2 may be stopped",
-	finding.HoldupReplication: "replication may have stopped",
-	finding.HoldupOffsetSyncs: "offset syncs may have stopped",
-	finding.HoldupCheckpoints: "checkpoints may have stopped",
-	finding.HoldupCommits:     "group offset sync may have stopped",
+var stopTexts = map[finding.Stage]string{
+	finding.StageNone:        "MirrorMaker 2 may be stopped",
+	finding.StageReplication: "replication may have stopped",
+	finding.StageOffsetSyncs: "offset syncs may have stopped",
+	finding.StageCheckpoints: "checkpoints may have stopped",
+	finding.StageCommit:      "group offset sync may have stopped",
 }
 
 // earliestSuspicion returns the earliest suspected stop of any flow that no finding explains, or nil.
@@ -36,9 +36,14 @@ func earliestSuspicion(d *causes.Diagnosis) (first *causes.Suspicion) {
 
 // describeSuspicion also returns the command that decides it.
 func describeSuspicion(x *causes.Suspicion) (*finding.SuspectedStop, *finding.OpenQuestion) {
-	row, f, holdup := x.Row, x.Row.Flow, finding.StopAt(x.Stage)
+	row, f := x.Row, x.Row.Flow
 	stop := &finding.SuspectedStop{
-		Flow: f.Name(), Holdup: holdup, Text: stopTexts[holdup], Subject: row.FindingSubject(), Why: evidenceOfStop(row, holdup), CoversFlow: x.CoversFlow,
+		Flow:       f.Name(),
+		Link:       finding.StopAt(x.Stage),
+		Text:       stopTexts[x.Stage],
+		Subject:    row.FindingSubject(),
+		Why:        evidenceOfStop(row, x.Stage),
+		CoversFlow: x.CoversFlow,
 	}
 	switch {
 	case x.Stage == finding.StageCommit && !x.CoversFlow:
@@ -48,25 +53,7 @@ func describeSuspicion(x *causes.Suspicion) (*finding.SuspectedStop, *finding.Op
 	case x.Stage == finding.StageCommit && f.IsGroupOffsetSyncOn() != tristate.Yes:
 		stop.Text = "group offset sync may be off, or have stopped"
 	}
-	return stop, questionOn(row, guessesForStop(row, holdup))
-}
-
-// coverByStop leaves the outcome as it is, since that is about a failover now. A group keeps a finding of its own, unless that is
-// only about duplicates.
-func coverByStop(g *finding.GroupOutcome, stop causes.Stop) {
-	if g.Moved || g.IsAbandoned() || !stop.AtHome[g.Group] {
-		return
-	}
-	if stop.Known != nil {
-		if g.Code == codes.TooManyDuplicates {
-			g.Code = 0
-		}
-		g.IsStopped, g.IsOnlyStopped = true, g.Code == 0
-		g.Code = cmp.Or(g.Code, stop.Known.Code)
-	}
-	if stop.Suspected != nil && stop.Suspected.CoversFlow {
-		g.Holdup = finding.StopAt(stop.Suspected.Stage)
-	}
+	return stop, questionOn(row, guessesForStop(row, x.Stage))
 }
 
 // markStoppedLinks withdraws the good marks of the links that a stop keeps from being renewed.
@@ -96,30 +83,30 @@ func addQuestionOfStop(r *finding.Report, question *finding.OpenQuestion) {
 	}
 }
 
-func evidenceOfStop(row flow.GroupPartition, holdup finding.Holdup) string {
+func evidenceOfStop(row flow.GroupPartition, stage finding.Stage) string {
 	f := row.Flow
 	ago := func(ms int64) string { return finding.FormatAge(f.Model.SnapshotEndMs - f.Model.WriteTime(ms)) }
-	switch holdup {
-	case finding.HoldupProcess:
+	switch stage {
+	case finding.StageNone:
 		why := activity.StatusOf(f).Evidence
 		return cmp.Or(activity.StatusOf(f).SignOfStop(), why)
-	case finding.HoldupReplication:
+	case finding.StageReplication:
 		return fmt.Sprintf("%s-%d has a replication lag of %s, and shows no progress", row.Topic, row.Part, activity.FormatBacklog(activity.Progress(row)))
-	case finding.HoldupOffsetSyncs:
+	case finding.StageOffsetSyncs:
 		return outcome.DescribeLateOffsetSync(row)
-	case finding.HoldupCheckpoints:
+	case finding.StageCheckpoints:
 		return fmt.Sprintf("the newest checkpoint is %s old, although %s has consumed further", ago(f.LastCheckpointTime()), row.Group)
 	}
 	return fmt.Sprintf("a checkpoint of %s has waited %s for its commit on %s",
 		row.Group, ago(links.UncommittedSince(row)), f.Target)
 }
 
-func guessesForStop(row flow.GroupPartition, holdup finding.Holdup) []guess {
+func guessesForStop(row flow.GroupPartition, stage finding.Stage) []guess {
 	f := row.Flow
-	switch holdup {
-	case finding.HoldupProcess:
+	switch stage {
+	case finding.StageNone:
 		return []guess{{true, "MirrorMaker 2 is stopped"}, {true, "its source connector has failed or is paused"}}
-	case finding.HoldupReplication:
+	case finding.StageReplication:
 		mayBeExcluded := !links.IsIdle(f, finding.StageReplication) && !f.SourceTopicFilterDecision(row.Topic).Known
 		isRedirected := f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known()
 		return []guess{
@@ -128,9 +115,9 @@ func guessesForStop(row flow.GroupPartition, holdup finding.Holdup) []guess {
 			{!f.Tasks.Known(), "the source connector has failed or is paused"},
 			{true, "MirrorMaker 2 is stopped, or cannot reach a cluster"},
 		}
-	case finding.HoldupOffsetSyncs:
+	case finding.StageOffsetSyncs:
 		return []guess{{true, "traffic has just resumed"}, {true, "the source connector cannot write offset syncs"}}
-	case finding.HoldupCheckpoints:
+	case finding.StageCheckpoints:
 		return []guess{
 			{!f.Tasks.Known(), "the checkpoint connector has failed or is paused"},
 			{f.RunningConfig.Unknown(), "the two connectors differ in offset-syncs.topic.location"},
