@@ -10,7 +10,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
 
-// Answer points into the report that it was made of.
+// Basis is all that an answer follows from.
+type Basis struct {
+	Findings      []finding.Finding // sorted by severity
+	Groups        []finding.GroupOutcome
+	SkippedGroups []finding.SkippedGroups
+	SuspectedStop *finding.SuspectedStop
+}
+
+// Answer points into the Basis that it was made of, and does not modify it.
 type Answer struct {
 	Rows []Row // the worst first
 	// Faults are the warnings and errors that no row has, the gravest first.
@@ -23,30 +31,39 @@ type Answer struct {
 	// Stop is the report's suspected stop, if that takes the place of Lead.
 	Stop *finding.SuspectedStop
 
+	findings   []finding.Finding
 	worstRowOf map[*finding.Finding]*Row
 }
 
-// Of does not modify the report, whose findings must be sorted by severity.
+// Of returns the answer that a finished report gives.
 func Of(r *finding.Report) *Answer {
-	a := &Answer{Rows: rowsOf(r), worstRowOf: map[*finding.Finding]*Row{}}
+	b := Basis{Findings: r.Findings, Groups: r.Groups, SkippedGroups: r.SkippedGroups, SuspectedStop: r.SuspectedStop}
+	return b.answer(r.Summary.IsOnlyPending)
+}
+
+// Answer returns the answer from which a report takes its verdict. It has a Lead even if groups that wait matter more.
+func (b Basis) Answer() *Answer { return b.answer(false) }
+
+func (b Basis) answer(isOnlyPending bool) *Answer {
+	a := &Answer{Rows: rowsOf(b), findings: b.Findings, worstRowOf: map[*finding.Finding]*Row{}}
 	for i, row := range slices.Backward(a.Rows) {
 		if row.Finding != nil {
 			a.worstRowOf[row.Finding] = &a.Rows[i]
 		}
 	}
-	for i := range r.Findings {
-		if f := &r.Findings[i]; f.Severity > finding.Info && a.RowOf(f) == nil && !a.hasRowOfSameSetting(f) {
+	for i := range b.Findings {
+		if f := &b.Findings[i]; f.Severity > finding.Info && a.RowOf(f) == nil && !a.hasRowOfSameSetting(f) {
 			a.Faults = append(a.Faults, f)
 		}
 	}
-	a.Causes = a.causesAmong(r.Findings)
-	if r.SuspectedStop != nil && !a.outranksSuspectedStop(r.Findings) {
-		a.Stop = r.SuspectedStop
-	} else if len(a.Causes) > 0 && !r.Summary.IsOnlyPending {
+	a.Causes = a.causesAmong(b.Findings)
+	if b.SuspectedStop != nil && !a.outranksSuspectedStop(b.Findings) {
+		a.Stop = b.SuspectedStop
+	} else if len(a.Causes) > 0 && !isOnlyPending {
 		a.Lead = a.Causes[0]
 	}
-	for i := range r.Findings {
-		if f := &r.Findings[i]; f.IsAwaited && f.Severity == finding.Info && (a.Lead != nil || a.Stop != nil) {
+	for i := range b.Findings {
+		if f := &b.Findings[i]; f.IsAwaited && f.Severity == finding.Info && (a.Lead != nil || a.Stop != nil) {
 			a.Causes = append(a.Causes, f)
 		}
 	}

@@ -236,3 +236,27 @@ func TestLongNameLeavesTheHeadlineItsVerb(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestLeadIsListedFirstOfItsSeverity(t *testing.T) {
+	const ahead = codes.TargetAheadOfCheckpoint
+	b := Basis{
+		Groups: []finding.GroupOutcome{skipping("billing", 18), skipping("audit", 5), skipping("payouts", 89665)},
+		Findings: []finding.Finding{
+			fault(ahead, finding.Error, ofGroup("billing")),
+			fault(ahead, finding.Warning, ofGroup("audit")),
+			fault(ahead, finding.Warning, ofGroup("payouts")),
+		},
+	}
+	groupsOf := func(findings []finding.Finding) (ids []string) {
+		for _, f := range findings {
+			ids = append(ids, f.Subject.Group)
+		}
+		return ids
+	}
+	if got := groupsOf(b.Answer().Findings()); !slices.Equal(got, []string{"billing", "payouts", "audit"}) {
+		t.Errorf("listed: %q", got)
+	}
+	if got := groupsOf(b.Findings); !slices.Equal(got, []string{"billing", "audit", "payouts"}) {
+		t.Errorf("the basis has changed: %q", got)
+	}
+}

@@ -37,6 +37,23 @@ func (a *Answer) causesAmong(findings []finding.Finding) []*finding.Finding {
 	return slices.DeleteFunc(slices.Clone(causes), func(f *finding.Finding) bool { return f != causes[0] && a.precedenceOf(f) == harmsNoGroup })
 }
 
+// Findings returns all findings as a report lists them: by severity, and the lead as the first of its own, for those who read
+// only the first.
+func (a *Answer) Findings() []finding.Finding {
+	listed := make([]finding.Finding, 0, len(a.findings))
+	for i := range a.findings {
+		f := &a.findings[i]
+		isFirstOfSeverity := i == 0 || f.Severity != a.findings[i-1].Severity
+		if isFirstOfSeverity && a.Lead != nil && a.Lead.Severity == f.Severity {
+			listed = append(listed, *a.Lead)
+		}
+		if f != a.Lead {
+			listed = append(listed, *f)
+		}
+	}
+	return listed
+}
+
 // rankOfCause is lower for a worse cause. gravest is the highest severity in the report.
 func (a *Answer) rankOfCause(f *finding.Finding, gravest finding.Severity) []int {
 	if f.Severity == gravest && (f.ComesFirst || f.IsAboutConnection()) {

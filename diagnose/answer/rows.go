@@ -13,17 +13,17 @@ import (
 var unsyncedGroupCodes = []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut, codes.GroupTypeNotTranslated}
 
 // rowsOf returns a row for each outcome and cause, the worst first.
-func rowsOf(r *finding.Report) []Row {
-	causes, t := indexCauses(r.Findings), table{byCase: map[markedCase]*growingRow{}}
+func rowsOf(b Basis) []Row {
+	causes, t := indexCauses(b.Findings), table{byCase: map[markedCase]*growingRow{}}
 	isListed := map[string]bool{} // with several flows, each usually excludes the groups of another
-	for i := range r.Groups {
-		g := &r.Groups[i]
+	for i := range b.Groups {
+		g := &b.Groups[i]
 		isListed[g.Group] = true
 		t.add(rowOfGroup(g, causes.of(g)), g.NotArriving)
 	}
-	hasThirdCluster := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Standby != "" })
-	for i := range r.Findings {
-		if f := &r.Findings[i]; f.Severity > finding.Info && slices.Contains(unsyncedGroupCodes, f.Code) {
+	hasThirdCluster := slices.ContainsFunc(b.Groups, func(g finding.GroupOutcome) bool { return g.Standby != "" })
+	for i := range b.Findings {
+		if f := &b.Findings[i]; f.Severity > finding.Info && slices.Contains(unsyncedGroupCodes, f.Code) {
 			row := Row{Case: Case{Flow: f.Flow, Effect: NotSynced, Finding: f}, Harm: HasStopped, State: stateOfFinding(f)}
 			if hasThirdCluster { // a row for one standby says nothing about another
 				t.addUnlisted(row, groupsOf(f), 0, t.groupsIn(f.Flow))
@@ -35,7 +35,7 @@ func rowsOf(r *finding.Report) []Row {
 			}
 		}
 	}
-	for _, excluded := range r.SkippedGroups {
+	for _, excluded := range b.SkippedGroups {
 		if excluded.Filter != 0 {
 			row := Row{Case: Case{Flow: excluded.Flow, Effect: NotSynced, Filter: excluded.Filter}, Harm: IsLeftOut, State: Neutral}
 			t.addUnlisted(row, excluded.Examples, excluded.Count-len(excluded.Examples), isListed)

@@ -1,4 +1,5 @@
-// Package engine orders the steps of a diagnosis: the model of a snapshot, the checks, their causes, and the report.
+// Package engine orders the steps of a diagnosis: the model of a snapshot, the problems that the checks find in it, the rows
+// and findings of the diagnosis, and the report. Each step returns a value that no later step edits.
 //
 // It uses no Kafka client, clock or terminal, so the same snapshot always produces the same report.
 package engine
@@ -22,12 +23,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	if o.FindingsOnly {
 		return &finding.Report{Findings: problems.Findings()}, nil
 	}
-	withAllGroups := sync.OnceValue(func() *causes.Problems {
-		unselected := *s
-		unselected.Scope.Groups, unselected.Scope.Topics = nil, nil
-		return findProblems(&unselected, o)
-	})
-	diagnosis := causes.Diagnose(problems, withAllGroups)
+	diagnosis := causes.Diagnose(problems, problemsOfAllGroups(s, o))
 	r := report.Of(diagnosis, report.Options{Command: o.Command, Tool: o.Tool, MeasureLag: o.MeasureLag, Launcher: o.Launcher})
 	return r, rechecks.For(diagnosis, r, o.WaitsForCheckpoints)
 }
@@ -42,4 +38,13 @@ func findProblems(s *snapshot.Snapshot, o Options) *causes.Problems {
 	detected := detect.Run(model, o.OnlyCodes, o.Expect)
 	detected.NotChecked = append(detected.NotChecked, notes...)
 	return causes.Explain(model, detected, causes.Overrides{AcceptReason: o.AcceptReason, SeverityOverride: o.SeverityOverride})
+}
+
+// problemsOfAllGroups returns a function that finds the problems without --group and --topic, once and only if it is called.
+func problemsOfAllGroups(s *snapshot.Snapshot, o Options) func() *causes.Problems {
+	return sync.OnceValue(func() *causes.Problems {
+		unselected := *s
+		unselected.Scope.Groups, unselected.Scope.Topics = nil, nil
+		return findProblems(&unselected, o)
+	})
 }

@@ -398,9 +398,12 @@ func (f *Finding) IsInconclusive() bool {
 func (f *Finding) isQuestion() bool { return f.Kind == KindQuestion || f.Slug == slugs.GapUnsettled }
 
 // MaxSeverity returns the highest severity of the findings. It ignores inconclusive ones, such as mm2doctor's own connection errors.
-func (r *Report) MaxSeverity() Severity {
+func (r *Report) MaxSeverity() Severity { return MaxSeverityOf(r.Findings) }
+
+// MaxSeverityOf ignores inconclusive findings, as Report.MaxSeverity does.
+func MaxSeverityOf(findings []Finding) Severity {
 	var w Severity
-	for _, f := range r.Findings {
+	for _, f := range findings {
 		if !f.IsInconclusive() {
 			w = max(w, f.Severity)
 		}
@@ -408,9 +411,11 @@ func (r *Report) MaxSeverity() Severity {
 	return w
 }
 
-func (r *Report) HasStalledPartition() bool {
-	for i := range r.Partitions {
-		if s := r.Partitions[i].Resume; s != nil && s.Stalled {
+func (r *Report) HasStalledPartition() bool { return IsAnyStalled(r.Partitions) }
+
+func IsAnyStalled(partitions []PartitionResult) bool {
+	for i := range partitions {
+		if s := partitions[i].Resume; s != nil && s.Stalled {
 			return true
 		}
 	}

@@ -15,8 +15,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// addDoubts lists the offsets of a flow whose records are worth comparing.
-func addDoubts(r *finding.Report, f causes.Flow) {
+// doubts has the offsets whose records are worth comparing.
+type doubts struct {
+	offsets []finding.RecordDoubt
+	// needsRecords and needsRead are as in finding.Summary.
+	needsRecords, needsRead bool
+}
+
+func (d *doubts) addFlow(f causes.Flow) {
 	if f.Model.IsFromPaste() || f.HasComparedAll() {
 		return
 	}
@@ -28,13 +34,13 @@ func addDoubts(r *finding.Report, f causes.Flow) {
 			doubt := finding.RecordDoubt{Flow: f.Name(), Group: row.Partition.Group, Topic: row.Partition.Topic, Partition: row.Partition.Part}
 			if isUnknownWithoutRecords(row) {
 				doubt.Kind = finding.DecisiveDoubt
-				r.Summary.NeedsRecords = r.Summary.NeedsRecords || offsetbounds.MayBeSettled(row.Partition)
-				r.Summary.NeedsRead = r.Summary.NeedsRead || offsetbounds.IsReadDenied(f.Flow)
+				d.needsRecords = d.needsRecords || offsetbounds.MayBeSettled(row.Partition)
+				d.needsRead = d.needsRead || offsetbounds.IsReadDenied(f.Flow)
 			} else {
 				doubt.Kind, doubt.Offsets = doubtOf(row)
 			}
 			if doubt.Kind != finding.NoRecordDoubt {
-				r.Doubts = append(r.Doubts, doubt)
+				d.offsets = append(d.offsets, doubt)
 			}
 		}
 	}
@@ -90,24 +96,24 @@ func doubtOfReplicated(row causes.Row) (kind finding.RecordDoubtKind, offsets in
 }
 
 // nameUnreadDoubts warns of the groups that would resume unless their records show otherwise, if a live run has not compared those.
-func nameUnreadDoubts(model *flow.Model, r *finding.Report) {
+func nameUnreadDoubts(s *finding.Summary, model *flow.Model, b *body) {
 	type key struct{ flow, group string }
 	wouldResume := lists.SetOf(
-		lists.Filter(r.Groups, func(g finding.GroupOutcome) bool {
+		lists.Filter(b.Groups, func(g finding.GroupOutcome) bool {
 			return outcome.Rank(g.Outcome) <= outcome.Rank(finding.OutcomeDuplicates)
 		}),
 		func(g finding.GroupOutcome) key { return key{g.Flow, g.Group} })
 	var groups []string
 	var stop snapshot.GapReadStop
 	for _, f := range model.Flows {
-		for _, doubt := range r.Doubts {
+		for _, doubt := range b.doubts.offsets {
 			if f.DoubtReading != nil && doubt.Flow == f.Name() && wouldResume[key{doubt.Flow, doubt.Group}] {
 				groups, stop = append(groups, doubt.Group), cmp.Or(stop, f.DoubtReading.Stop)
 			}
 		}
 	}
 	if len(groups) > 0 {
-		addCaution(&r.Summary, "records in doubt were not compared for "+flow.JoinTruncated(sorted.Set(groups), 2), whyUnread(stop))
+		addCaution(s, "records in doubt were not compared for "+flow.JoinTruncated(sorted.Set(groups), 2), whyUnread(stop))
 	}
 }
 

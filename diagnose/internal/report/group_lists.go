@@ -48,9 +48,9 @@ func incompleteGroupListOf(f *flow.Flow) (list finding.IncompleteGroupList, isIn
 
 // countOutOfScope counts the groups that a filter leaves out, and that no flow judges. Only the first few of each flow are named,
 // so of the others, one that another flow judges is counted all the same.
-func countOutOfScope(r *finding.Report) (count int) {
-	isCounted := lists.SetOf(r.Groups, func(g finding.GroupOutcome) string { return g.Group })
-	for _, excluded := range r.SkippedGroups {
+func countOutOfScope(b *body) (count int) {
+	isCounted := lists.SetOf(b.Groups, func(g finding.GroupOutcome) string { return g.Group })
+	for _, excluded := range b.SkippedGroups {
 		if excluded.Filter == 0 {
 			continue
 		}

@@ -1,39 +1,62 @@
 package report
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// addLauncher puts Options.Launcher before the report's mm2doctor commands. Those of other programs run where the
-// operator is.
-func addLauncher(r *finding.Report, launcher string) {
-	if launcher == "" {
-		return
+// launcher precedes the report's mm2doctor commands. Those of other programs run where the operator is. Its methods return copies.
+type launcher string
+
+func (l launcher) command(command string) string {
+	if strings.HasPrefix(command, repair.MM2DoctorCommand()) {
+		return string(l) + command
 	}
-	add := func(command *string) {
-		if strings.HasPrefix(*command, repair.MM2DoctorCommand()) {
-			*command = launcher + *command
+	return command
+}
+
+func (l launcher) findings(all []finding.Finding) []finding.Finding {
+	if l == "" {
+		return all
+	}
+	all = slices.Clone(all)
+	for i := range all {
+		f := &all[i]
+		f.ConfirmCommands, f.Fixes = slices.Clone(f.ConfirmCommands), slices.Clone(f.Fixes)
+		for k := range f.ConfirmCommands {
+			f.ConfirmCommands[k].Command = l.command(f.ConfirmCommands[k].Command)
+		}
+		for k := range f.Fixes {
+			f.Fixes[k].Steps = l.steps(f.Fixes[k].Steps)
 		}
 	}
-	if r.OpenQuestion != nil {
-		add(&r.OpenQuestion.Command)
+	return all
+}
+
+func (l launcher) steps(all []finding.FixStep) []finding.FixStep {
+	all = slices.Clone(all)
+	for i := range all {
+		s := &all[i]
+		s.Command, s.Undo, s.UndoCommand = l.command(s.Command), l.command(s.Undo), l.command(s.UndoCommand)
 	}
-	if r.Workaround != nil {
-		add(&r.Workaround.Command)
+	return all
+}
+
+func (l launcher) question(q *finding.OpenQuestion) *finding.OpenQuestion {
+	if q == nil {
+		return nil
 	}
-	for _, f := range r.Findings {
-		for i := range f.ConfirmCommands {
-			add(&f.ConfirmCommands[i].Command)
-		}
-		for _, fix := range f.Fixes {
-			for i := range fix.Steps {
-				add(&fix.Steps[i].Command)
-				add(&fix.Steps[i].Undo)
-				add(&fix.Steps[i].UndoCommand)
-			}
-		}
+	launched := *q
+	launched.Command = l.command(q.Command)
+	return &launched
+}
+
+func (l launcher) workaround(step *finding.FixStep) *finding.FixStep {
+	if step == nil {
+		return nil
 	}
+	return &l.steps([]finding.FixStep{*step})[0]
 }

@@ -13,13 +13,13 @@ import (
 
 // nextCommand suggests the next command whose output the user should paste: the one that supplies the first missing data. It returns nil if
 // the input was not pasted.
-func nextCommand(d *causes.Diagnosis) *finding.SuggestedCommand {
+func nextCommand(d *causes.Diagnosis, findings []finding.Finding) *finding.SuggestedCommand {
 	model := d.Model
 	if !model.IsFromPaste() {
 		return nil
 	}
-	if len(d.Findings) > 0 {
-		switch first := &d.Findings[0]; {
+	if len(findings) > 0 {
+		switch first := &findings[0]; {
 		case first.IsLikely:
 			return &first.ConfirmCommands[0]
 		case len(d.Results) == 0 && first.Log != "" && first.Severity == finding.Error:

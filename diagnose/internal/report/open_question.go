@@ -40,12 +40,12 @@ func mostOpenQuestion(d *causes.Diagnosis) *finding.OpenQuestion {
 
 // isLeftOpenByFindings reports whether a question is about a group for which no finding answers. A sign of a stop has a
 // question of its own. q may be nil.
-func isLeftOpenByFindings(r *finding.Report, q *finding.OpenQuestion) bool {
-	mayBeStopped := r.SuspectedStop != nil || slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool { return f.SignOfStop != "" })
-	if q == nil || mayBeStopped || r.Summary.Verdict != finding.VerdictDegraded {
+func isLeftOpenByFindings(b *body, verdict finding.Verdict, q *finding.OpenQuestion) bool {
+	mayBeStopped := b.SuspectedStop != nil || slices.ContainsFunc(b.Flows, func(f finding.FlowInfo) bool { return f.SignOfStop != "" })
+	if q == nil || mayBeStopped || verdict != finding.VerdictDegraded {
 		return false
 	}
-	return slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool {
+	return slices.ContainsFunc(b.Groups, func(g finding.GroupOutcome) bool {
 		return g.Flow == q.Flow && g.Group == q.Subject.Group && g.Outcome == finding.OutcomeUnknown && g.Code == 0
 	})
 }

@@ -15,27 +15,27 @@ import (
 )
 
 // namePossibleLoss adds to the summary the records that a failover may lose, although nothing is known to be at fault.
-func namePossibleLoss(model *flow.Model, r *finding.Report) {
+func namePossibleLoss(s *finding.Summary, model *flow.Model, b *body) {
 	tool := "--records"
 	if slices.ContainsFunc(model.Flows, offsetbounds.IsReadDenied) {
 		tool = "with Read on the topics, diagnose"
 	} else if slices.ContainsFunc(model.Flows, (*flow.Flow).HasComparedAll) {
 		tool = "mm2doctor compare"
 	}
-	addCaution(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
-	addCaution(&r.Summary, describeGapsBesideTolerance(model), "mm2doctor compare shows which")
-	addCaution(&r.Summary, describeUncommitted(r.Groups),
+	addCaution(s, describePossiblyMissing(b.Partitions), tool+" shows whether it does")
+	addCaution(s, describeGapsBesideTolerance(model), "mm2doctor compare shows which")
+	addCaution(s, describeUncommitted(b.Groups),
 		"the cutover command sets such offsets; without one, auto.offset.reset=earliest skips nothing")
-	addCaution(&r.Summary, describeFormerTopics(model, r.Groups), "delete those offsets on the target")
-	addCaution(&r.Summary, describeExcludedBacklogs(model, r.Groups), "they come again only if their input is consumed again")
-	addCaution(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
-	r.Summary.Cautions = append(r.Summary.Cautions, describeConditionsOfResuming(r.Groups)...)
+	addCaution(s, describeFormerTopics(model, b.Groups), "delete those offsets on the target")
+	addCaution(s, describeExcludedBacklogs(model, b.Groups), "they come again only if their input is consumed again")
+	addCaution(s, describeEmptyWithoutOffset(s, b), "mm2doctor translate sets one")
+	s.Cautions = append(s.Cautions, describeConditionsOfResuming(b.Groups)...)
 }
 
 // describeFittingGaps names the gaps that were not all read, and are taken to be harmless. A flow for records has them in
 // its own summary.
-func describeFittingGaps(model *flow.Model, r *finding.Report) []string {
-	lacksOwnSummary := func(row flow.GroupPartition) bool { return r.Flows[slices.Index(model.Flows, row.Flow)].Records == nil }
+func describeFittingGaps(model *flow.Model, b *body) []string {
+	lacksOwnSummary := func(row flow.GroupPartition) bool { return b.Flows[slices.Index(model.Flows, row.Flow)].Records == nil }
 	if partitions := partitionsWithFittingGaps(model, lacksOwnSummary); partitions != "" {
 		return []string{"gaps that fit transactions or compaction in " + partitions}
 	}
@@ -164,13 +164,13 @@ func describeExcludedBacklogs(model *flow.Model, groups []finding.GroupOutcome) 
 
 // describeEmptyWithoutOffset gives the condition of "0 skipped". MirrorMaker 2 has no offset to translate in an empty
 // partition, and producers on the target may write there before a consumer starts.
-func describeEmptyWithoutOffset(r *finding.Report) string {
-	if r.Summary.ResumingGroups == 0 {
+func describeEmptyWithoutOffset(s *finding.Summary, b *body) string {
+	if s.ResumingGroups == 0 {
 		return ""
 	}
 	partitions := map[check.Key]bool{}
-	for i := range r.Partitions {
-		if p := &r.Partitions[i]; p.Outcome == finding.OutcomeResumes && p.Resume.IsEmptyWithoutOffset && !p.Resume.IsBelowLogStart {
+	for i := range b.Partitions {
+		if p := &b.Partitions[i]; p.Outcome == finding.OutcomeResumes && p.Resume.IsEmptyWithoutOffset && !p.Resume.IsBelowLogStart {
 			partitions[check.Key{Flow: p.Flow, Topic: p.Topic, Part: p.Partition}] = true
 		}
 	}

@@ -18,9 +18,9 @@ import (
 
 // unjudgedOffsets says why no group is expected to resume along a flow whose records are all that is judged. An undeclared
 // return flow is not one, since its groups still show whether their records arrive.
-func unjudgedOffsets(diagnosed causes.Flow, r *finding.Report) finding.UnjudgedReason {
+func unjudgedOffsets(diagnosed causes.Flow, groups []finding.GroupOutcome) finding.UnjudgedReason {
 	f := diagnosed.Flow
-	hasGroup := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
+	hasGroup := slices.ContainsFunc(groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
 	if hasGroup || residence.IsRetired(f) || residence.IsForFailback(f) || f.Model.IsForMove || !f.Model.IsWholeDiagnosis {
 		return finding.OffsetsAreJudged
 	}
@@ -37,21 +37,11 @@ func unjudgedOffsets(diagnosed causes.Flow, r *finding.Report) finding.UnjudgedR
 	return finding.OffsetsAreJudged
 }
 
-// addRecordsOfFlows sets Records on each flow whose records are all that is judged.
-func addRecordsOfFlows(r *finding.Report, d *causes.Diagnosis, topics []flow.NamePattern) {
-	for i, f := range d.Flows {
-		if why := unjudgedOffsets(f, r); why != finding.OffsetsAreJudged {
-			r.Flows[i].Records, r.Flows[i].UnjudgedOffsets = new(outcome.RecordsOf(f.Flow, topics)), why
-		}
-	}
-}
-
 // nameFlowPurposes adds to the summary which flows sync no offsets or are stopped.
-func nameFlowPurposes(model *flow.Model, r *finding.Report) {
-	s := &r.Summary
+func nameFlowPurposes(s *finding.Summary, model *flow.Model, b *body) {
 	var notes []string
 	for i, f := range model.Flows {
-		switch info := &r.Flows[i]; {
+		switch info := &b.Flows[i]; {
 		case residence.DepartureOf(f).IsStopExpected():
 			notes = append(notes, f.Name()+" is stopped")
 		case residence.IsForFailback(f) && info.Records == nil:
@@ -66,10 +56,10 @@ func nameFlowPurposes(model *flow.Model, r *finding.Report) {
 	note := strings.Join(notes, "; ")
 	switch {
 	case note == "":
-	case s.ExpectedGroups == 0 && areAllForRecords(r):
-		setSummary(s, summarizeArrival(r.Flows), "", "")
+	case s.ExpectedGroups == 0 && areAllForRecords(b):
+		setSummary(s, summarizeArrival(b.Flows), "", "")
 		addRemark(s, note)
-	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
+	case s.ExpectedGroups == 0 && needsNoGroups(model, b):
 		setSummary(s, note, "", "")
 	default:
 		addRemark(s, note)
@@ -80,8 +70,8 @@ func describeArrival(f *finding.FlowInfo) string {
 	return f.Records.Headline() + "; offsets are not judged, " + f.UnjudgedOffsets.String()
 }
 
-func areAllForRecords(r *finding.Report) bool {
-	return !slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool { return f.Records == nil })
+func areAllForRecords(b *body) bool {
+	return !slices.ContainsFunc(b.Flows, func(f finding.FlowInfo) bool { return f.Records == nil })
 }
 
 func summarizeArrival(flows []finding.FlowInfo) string {
@@ -93,9 +83,9 @@ func summarizeArrival(flows []finding.FlowInfo) string {
 
 // needsNoGroups reports whether the flows can be healthy although no group is expected to resume along any: each is
 // retired, is for records alone, is a return flow that was seen running, or has handed its consumed topics over to a return flow.
-func needsNoGroups(model *flow.Model, r *finding.Report) bool {
+func needsNoGroups(model *flow.Model, b *body) bool {
 	isUnexplained := func(f *flow.Flow) bool {
-		if residence.IsRetired(f) || r.Flows[slices.Index(model.Flows, f)].Records != nil {
+		if residence.IsRetired(f) || b.Flows[slices.Index(model.Flows, f)].Records != nil {
 			return false
 		}
 		if residence.IsForFailback(f) {
@@ -132,22 +122,16 @@ func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
 	}
 }
 
-// describeReplication replaces the count of consumed topics in the first stage of each flow whose records are all that is judged.
-func describeReplication(r *finding.Report) {
-	for _, f := range r.Flows {
-		i := slices.IndexFunc(r.Stages, func(s finding.StageStatus) bool { return s.Flow == f.Name && s.Stage == finding.StageReplication })
-		if f.Records == nil || i < 0 {
-			continue
-		}
-		stage := &r.Stages[i]
-		if isOpen := stage.Status == finding.StageUnknown && f.MayLackRecords(); stage.Status != finding.StageOK && !isOpen {
-			continue
-		}
-		stage.Label = ""
-		stage.SetCounts("", finding.CountWithNoun(f.Records.Topics, "replicated topic"))
-		if f.MayLackRecords() {
-			stage.Status = finding.StageUnknown
-			stage.SetText("", f.Records.Headline())
-		}
+// describeReplication replaces the count of consumed topics in the first stage of a flow whose records are all that is judged.
+func describeReplication(f finding.FlowInfo, stage *finding.StageStatus) {
+	isOpen := stage.Status == finding.StageUnknown && f.MayLackRecords()
+	if f.Records == nil || stage.Status != finding.StageOK && !isOpen {
+		return
+	}
+	stage.Label = ""
+	stage.SetCounts("", finding.CountWithNoun(f.Records.Topics, "replicated topic"))
+	if f.MayLackRecords() {
+		stage.Status = finding.StageUnknown
+		stage.SetText("", f.Records.Headline())
 	}
 }

@@ -10,21 +10,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 )
 
-// askAboutSilentWorker adds the command that shows whether a Connect worker runs, if it has not answered.
-func askAboutSilentWorker(model *flow.Model, r *finding.Report) {
+// flowWithSilentWorker returns the index of the first flow whose Connect worker has not answered and may be stopped, or -1.
+func flowWithSilentWorker(model *flow.Model, infos []finding.FlowInfo) int {
 	for i, f := range model.Flows {
 		// A flow that is being left is not to be started.
-		info := &r.Flows[i]
-		if !activity.IsWorkerSilent(f) || info.SignOfStop == "" || info.MayBeLeft {
-			continue
+		if activity.IsWorkerSilent(f) && infos[i].SignOfStop != "" && !infos[i].MayBeLeft {
+			return i
 		}
-		if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 || r.OpenQuestion != nil {
-			r.OpenQuestion = silentWorkerQuestion(f)
-		} else { // a report with a finding has no open question, unless it suspects a stop
-			info.SignOfStop += " (`" + listConnectorsCommand(f) + "` on the worker's host decides)"
-		}
-		return
 	}
+	return -1
 }
 
 func listConnectorsCommand(f *flow.Flow) string {

@@ -18,7 +18,7 @@ import (
 
 var stageNames = [5]string{"replication", "offset syncs", "checkpoints", "commit", "accuracy"}
 
-func stageStatuses(diagnosed causes.Flow, findings []finding.Finding) []finding.StageStatus {
+func stageStatuses(diagnosed causes.Flow, info finding.FlowInfo, findings []finding.Finding) []finding.StageStatus {
 	f, rows := diagnosed.Flow, diagnosed.Rows
 	isNotFound := slices.ContainsFunc(findings, func(fd finding.Finding) bool { return fd.Code == codes.FlowNotFound && fd.Flow == f.Name() })
 	out := make([]finding.StageStatus, 5)
@@ -46,6 +46,7 @@ func stageStatuses(diagnosed causes.Flow, findings []finding.Finding) []finding.
 	}
 	addReturnedToStages(f, out, diagnosed.ReturnedRows)
 	addStaleToStages(out, diagnosed.StaleRows)
+	describeReplication(info, &out[finding.StageReplication])
 	return out
 }
 

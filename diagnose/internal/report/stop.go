@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
@@ -69,17 +67,6 @@ func markStoppedLinks(c *finding.Chain, stop causes.Stop) {
 		case stop.Suspected != nil && stop.Suspected.CoversFlow && stage >= stop.Suspected.Stage:
 			link.State = finding.LinkUnknown
 		}
-	}
-}
-
-// addQuestionOfStop adds the command that decides the report's suspected stop, unless the log explains it.
-func addQuestionOfStop(r *finding.Report, question *finding.OpenQuestion) {
-	a := answer.Of(r)
-	if isExplainedByLog := a.Lead != nil && a.Lead.Code == codes.TroubleInLog; !isExplainedByLog {
-		r.OpenQuestion = question
-	}
-	if a.Stop != nil {
-		r.Summary.Text = a.Stop.Text + "; " + r.Summary.Text
 	}
 }
 

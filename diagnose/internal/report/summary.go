@@ -6,34 +6,61 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/checkpoints"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-func summarizeOutcomes(model *flow.Model, r *finding.Report, budget int64) {
-	s, groups := &r.Summary, outcome.WorstOfEachGroup(r.Groups)
-	s.MaxDuplicates, s.ExpectedGroups, s.OutOfScopeGroups = budget, len(groups), countOutOfScope(r)
-	if len(r.Groups) == 0 {
+// summarize returns the verdict, the headline, and what that would otherwise promise too much about.
+func summarize(d *causes.Diagnosis, b *body, a *answer.Answer) finding.Summary {
+	model := d.Model
+	s := &finding.Summary{
+		Suspect:              d.StallClues.Suspect,
+		Recurring:            d.StallClues.Recurring,
+		IncompleteGroupLists: incompleteGroupLists(model),
+		NeedsRecords:         b.doubts.needsRecords,
+		NeedsRead:            b.doubts.needsRead,
+		NotRead:              append(unreadOptionalFacts(model), describeFittingGaps(model, b)...),
+	}
+	summarizeOutcomes(s, model, b, model.MaxDuplicates())
+	nameExclusions(s, b, topicsExcludedOnPurpose(model), lists.FlatMap(model.Flows, selection.ExcludedConsumers))
+	namePossibleLoss(s, model, b)
+	nameUnreadDoubts(s, model, b)
+	nameFlowPurposes(s, model, b)
+	nameLimitsOfProtection(s, model, b)
+	nameUnintendedSettings(s, b)
+	summarizeVerdict(s, model, b, a)
+	qualifyUnconfirmedResume(s, b)
+	return *s
+}
+
+func summarizeOutcomes(s *finding.Summary, model *flow.Model, b *body, budget int64) {
+	groups := outcome.WorstOfEachGroup(b.Groups)
+	s.MaxDuplicates, s.ExpectedGroups, s.OutOfScopeGroups = budget, len(groups), countOutOfScope(b)
+	if len(b.Groups) == 0 {
 		headline := "no group was checked, so the outcome of a failover is unknown"
-		if hasAcceptedRow(r) {
+		if hasAcceptedRow(b) {
 			headline = "no group was checked beyond those whose findings are ignored"
 		} else if hasAnsweredType(model) {
 			headline = "there are only share or streams groups, and each is saved in the state file or ignored"
 		}
-		setSummary(s, headline, "; ", exclusionsText(r))
+		setSummary(s, headline, "; ", exclusionsText(b))
 		return
 	}
-	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), unreplicatedRecords(r.Partitions)
+	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), unreplicatedRecords(b.Partitions)
 	waiting, unknown := 0, 0
-	for _, g := range r.Groups {
+	for _, g := range b.Groups {
 		s.Duplicates = s.Duplicates.Plus(g.Duplicates)
 		if hasDeparted := g.Partitions == 0; hasDeparted {
 			s.Unreplicated = s.Unreplicated.Plus(g.Unreplicated)
@@ -55,18 +82,18 @@ func summarizeOutcomes(model *flow.Model, r *finding.Report, budget int64) {
 			unknown++
 		}
 	}
-	for i := range r.Partitions {
-		if start := r.Partitions[i].Resume; start != nil {
+	for i := range b.Partitions {
+		if start := b.Partitions[i].Resume; start != nil {
 			s.DueSeconds = max(s.DueSeconds, start.DueSeconds)
 		}
 	}
 	worst := groups[0]
 	s.Outcome = worst.Outcome
-	resume := "would resume correctly on " + targetOf(r.Groups)
-	if len(groups) == 1 && targetOf(r.Groups) != targetOf(groups) {
+	resume := "would resume correctly on " + targetOf(b.Groups)
+	if len(groups) == 1 && targetOf(b.Groups) != targetOf(groups) {
 		resume = "would resume correctly on each standby"
 	}
-	counts := outcome.ResumeCountsText(r.Groups...)
+	counts := outcome.ResumeCountsText(b.Groups...)
 	switch {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
 		setSummary(s, "group "+worst.Group+" "+worst.Text, "", "")
@@ -78,7 +105,7 @@ func summarizeOutcomes(model *flow.Model, r *finding.Report, budget int64) {
 		setSummary(s, "group "+worst.Group+" "+resume, ": ", counts)
 	case s.ResumingGroups == s.ExpectedGroups:
 		setSummary(s, everyGroupText(s)+" "+resume, ": ", counts)
-	case onlyTrailsTraffic(r):
+	case onlyTrailsTraffic(s, b):
 		who := everyGroupText(s) + " "
 		if s.ExpectedGroups == 1 {
 			who = "group " + worst.Group + " "
@@ -115,26 +142,25 @@ func summarizeOutcomes(model *flow.Model, r *finding.Report, budget int64) {
 
 // onlyTrailsTraffic reports whether every group has an offset that skips nothing, and some wait for work that is under way.
 // That is the usual state of a busy flow, in which "1 of 2 groups" would read as a fault.
-func onlyTrailsTraffic(r *finding.Report) bool {
-	s := r.Summary
-	isInDoubt := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == finding.StageUnknown })
-	isAtWork := !r.HasStalledPartition() && r.MaxSeverity() < finding.Warning && !isInDoubt && !r.PastedInputs.IsOffline()
-	lacksTopic := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return len(g.ExcludedTopics) > 0 })
+func onlyTrailsTraffic(s *finding.Summary, b *body) bool {
+	isInDoubt := slices.ContainsFunc(b.Stages, func(stage finding.StageStatus) bool { return stage.Status == finding.StageUnknown })
+	hasTrouble := finding.IsAnyStalled(b.Partitions) || finding.MaxSeverityOf(b.Findings) >= finding.Warning
+	isAtWork := !hasTrouble && !isInDoubt && !b.PastedInputs.IsOffline()
+	lacksTopic := slices.ContainsFunc(b.Groups, func(g finding.GroupOutcome) bool { return len(g.ExcludedTopics) > 0 })
 	return s.Outcome == finding.OutcomePending && s.GroupsAwaitingOffset == 0 && !lacksTopic && s.MovedGroups < s.ExpectedGroups && isAtWork
 }
 
 // nameExclusions adds to the summary what the filters exclude and a failover may need: the topics that a checked group
 // consumes, and the groups that consume a replicated topic. The verdict would promise too much without them.
-func nameExclusions(r *finding.Report, topics, groups []string) {
-	s := &r.Summary
+func nameExclusions(s *finding.Summary, b *body, topics, groups []string) {
 	if s.ExpectedGroups == 0 {
 		return
 	}
 	// With two flows, each usually excludes the groups of the other.
-	isChecked := lists.SetOf(r.Groups, func(g finding.GroupOutcome) string { return g.Group })
+	isChecked := lists.SetOf(b.Groups, func(g finding.GroupOutcome) string { return g.Group })
 	s.ExcludedTopics = sorted.Set(topics)
 	names := slices.DeleteFunc(slices.Clone(s.ExcludedTopics), func(topic string) bool {
-		return slices.Contains(r.Groups[0].ExcludedTopics, topic) && r.Groups[0].Outcome == finding.OutcomeExcluded // the example names it
+		return slices.Contains(b.Groups[0].ExcludedTopics, topic) && b.Groups[0].Outcome == finding.OutcomeExcluded // the example names it
 	})
 	for _, id := range sorted.Set(groups) {
 		if !isChecked[id] {
@@ -147,9 +173,25 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	s.Text += "; MirrorMaker 2's filters exclude " + flow.JoinTruncated(names, 3) + ", which mm2doctor did not check"
 }
 
+// topicsExcludedOnPurpose returns the topics that a checked group consumes, and that a filter leaves out.
+func topicsExcludedOnPurpose(model *flow.Model) (topics []string) {
+	for _, f := range model.Flows {
+		for _, row := range f.GroupPartitions {
+			if row.Part >= 0 && residence.IsTopicExcludedOnPurpose(row) && !comesFromTarget(row) {
+				topics = append(topics, row.Topic)
+			}
+		}
+	}
+	return topics
+}
+
+// comesFromTarget reports whether a flow leaves a topic out because its records travel the other way.
+func comesFromTarget(row flow.GroupPartition) bool {
+	return !residence.JudgesOffsets(row.Flow) || activity.IsReplicatedBack(row.Flow, row.Topic) == tristate.Yes
+}
+
 // nameLimitsOfProtection adds to the headline what an operator must know before relying on it.
-func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
-	s := &r.Summary
+func nameLimitsOfProtection(s *finding.Summary, model *flow.Model, b *body) {
 	var unprotected, onBoth []string
 	for _, f := range model.Flows {
 		onBoth = append(onBoth, f.GroupsOfBoth...)
@@ -159,7 +201,7 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 		return flow.JoinTruncated(sorted.Set(ids), 3)
 	}
 	limits := ""
-	if slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.NeedsCutover }) {
+	if slices.ContainsFunc(b.Groups, func(g finding.GroupOutcome) bool { return g.NeedsCutover }) {
 		limits += "; a failover must go through cutover"
 	}
 	if s.OutOfScopeGroups > 0 && s.ExpectedGroups > 0 {
@@ -170,9 +212,9 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 	}
 	s.Headline, s.Text = s.Headline+limits, s.Text+limits
 	for _, f := range model.Flows {
-		addRemark(s, describeSharedGroups(f, r.Groups))
-		addRemark(s, describeUnselectedFeeders(f, r.Groups))
-		addRemark(s, describeUnreadHomes(f, r.Groups))
+		addRemark(s, describeSharedGroups(f, b.Groups))
+		addRemark(s, describeUnselectedFeeders(f, b.Groups))
+		addRemark(s, describeUnreadHomes(f, b.Groups))
 	}
 	if len(onBoth) > 0 && s.ExpectedGroups > 0 {
 		addRemark(s, "on both clusters by design, and not checked: "+list(onBoth))
@@ -181,10 +223,9 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 
 // qualifyUnconfirmedResume keeps the headline from promising more than the verdict does, or that nothing is skipped
 // while a check of that could not run.
-func qualifyUnconfirmedResume(r *finding.Report) {
-	s := &r.Summary
+func qualifyUnconfirmedResume(s *finding.Summary, b *body) {
 	promisesResume := s.ResumingGroups == s.ExpectedGroups && s.MovedGroups < s.ExpectedGroups
-	isAccuracyUnknown := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool {
+	isAccuracyUnknown := slices.ContainsFunc(b.Stages, func(stage finding.StageStatus) bool {
 		return stage.Stage == finding.StageAccuracy && stage.Status == finding.StageUnknown
 	})
 	qualifier := ""
@@ -238,45 +279,24 @@ func targetOf(groups []finding.GroupOutcome) string {
 	return target
 }
 
-// isProvenHealthy reports whether every checked group would resume correctly or is making progress, and MirrorMaker 2 was seen running.
-func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
-	switch s := r.Summary; {
-	case slices.ContainsFunc(r.Flows, finding.FlowInfo.MayLackRecords):
-		return false
-	case s.ExpectedGroups == 0 && needsNoGroups(model, r):
-		return true
-	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
-		return hasAcceptedRow(r) || hasAnsweredType(model)
-	case outcome.Rank(s.Outcome) > outcome.Rank(finding.OutcomeDuplicates): // those have their warning
-		return false
-	case r.PastedInputs.IsOffline(): // pasted output cannot show progress, so a pending partition does not count as healthy
-		isPending := func(row finding.PartitionResult) bool { return row.Status.State == finding.PartitionPending }
-		return !r.HasStalledPartition() && !slices.ContainsFunc(r.Partitions, isPending)
-	}
-	return !r.HasStalledPartition() && !slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool {
-		mayBeStopped := f.SignOfStop != "" || f.LastActivity == nil && f.Running != finding.ProcessRunning
-		return mayBeStopped && slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
-	})
-}
-
-func hasAcceptedRow(r *finding.Report) bool {
-	return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
+func hasAcceptedRow(b *body) bool {
+	return slices.ContainsFunc(b.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
 }
 
 func hasAnsweredType(model *flow.Model) bool {
 	return slices.ContainsFunc(model.Flows, checkpoints.HasAnsweredType)
 }
 
-func exclusionsText(r *finding.Report) string {
+func exclusionsText(b *body) string {
 	var left []string
-	for _, s := range r.SkippedGroups {
+	for _, s := range b.SkippedGroups {
 		if s.IsDetail {
 			continue
 		}
 		left = append(left, fmt.Sprintf("%s: %s (%s)", finding.CountWithNoun(s.Count, "group"), s.Reason, flow.JoinTruncated(s.Examples, 3)))
 	}
-	for i := range r.Partitions {
-		if p := &r.Partitions[i]; p.Outcome == finding.OutcomeExcluded && p.Resume != nil {
+	for i := range b.Partitions {
+		if p := &b.Partitions[i]; p.Outcome == finding.OutcomeExcluded && p.Resume != nil {
 			left = append(left, fmt.Sprintf("group %s, topic %s: %s", p.Group, p.Topic, p.Resume.Why))
 			break
 		}
@@ -318,10 +338,10 @@ func largerCount(a, b *finding.CountRange) *finding.CountRange {
 
 // nameUnintendedSettings adds to the summary the settings that do not do what their author wanted. They leave the
 // verdict as it is, but are often the very reason for the diagnosis. Only check's warnings and errors get this far.
-func nameUnintendedSettings(r *finding.Report) {
+func nameUnintendedSettings(s *finding.Summary, b *body) {
 	var unintended []*finding.Finding
-	for i := range r.Findings {
-		f := &r.Findings[i]
+	for i := range b.Findings {
+		f := &b.Findings[i]
 		if f.Severity == finding.Info && causes.IsUnintendedSetting(f) {
 			unintended = append(unintended, f)
 		}
@@ -334,6 +354,5 @@ func nameUnintendedSettings(r *finding.Report) {
 	if len(others) > 0 {
 		note += ". Also check " + flow.JoinTruncated(others, 3)
 	}
-	s := &r.Summary
 	s.Text, s.Remarks = s.Text+". "+note, append(s.Remarks, note)
 }

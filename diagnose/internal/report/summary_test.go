@@ -3,6 +3,7 @@ package report
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
@@ -43,9 +44,9 @@ func TestSummaryText(t *testing.T) {
 		{groups{skips, pending, alsoPending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)",
 			"1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2). Group ledger would skip 127 records on b"},
 	} {
-		r := &finding.Report{Groups: tc.groups}
-		summarizeOutcomes(&flow.Model{}, r, flow.DefaultMaxDuplicates)
-		if s := r.Summary; s.Headline != tc.headline || s.Text != tc.text {
+		var s finding.Summary
+		summarizeOutcomes(&s, &flow.Model{}, &body{Basis: answer.Basis{Groups: tc.groups}}, flow.DefaultMaxDuplicates)
+		if s.Headline != tc.headline || s.Text != tc.text {
 			t.Errorf("got %q, %q; want %q, %q", s.Headline, s.Text, tc.headline, tc.text)
 		}
 	}

@@ -4,20 +4,21 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
-// summarizeVerdict counts the report's findings, and sets its verdict and first broken stage.
-func summarizeVerdict(model *flow.Model, r *finding.Report) {
-	s, groups := &r.Summary, map[string]bool{}
-	for i := range r.Partitions {
-		groups[r.Partitions[i].Group] = true
+// summarizeVerdict counts the findings, and sets the verdict and the first broken stage. s must have the outcomes of the groups.
+func summarizeVerdict(s *finding.Summary, model *flow.Model, b *body, a *answer.Answer) {
+	groups := map[string]bool{}
+	for i := range b.Partitions {
+		groups[b.Partitions[i].Group] = true
 	}
-	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, len(groups), len(r.Partitions), len(r.NotChecked)
-	isInDoubt := r.SuspectedStop != nil || r.PastedInputs.IsOffline() && r.PastedInputs.HasMissingData() || hasUnknownFact(r)
-	for i := range r.Findings {
-		f := &r.Findings[i]
+	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, len(groups), len(b.Partitions), len(b.NotChecked)
+	isInDoubt := b.SuspectedStop != nil || b.PastedInputs.IsOffline() && b.PastedInputs.HasMissingData() || b.hasUnknownFact()
+	for i := range b.Findings {
+		f := &b.Findings[i]
 		switch f.Severity {
 		case finding.Error:
 			s.Errors++
@@ -32,29 +33,30 @@ func summarizeVerdict(model *flow.Model, r *finding.Report) {
 		}
 	}
 	s.HasNamedGroups = len(model.Snap.Scope.Groups) > 0
-	isProven := isProvenHealthy(model, r)
+	isProven := isProvenHealthy(s, model, b)
 	s.HasJudgedNothing = s.ExpectedGroups == 0 && !isProven
-	s.HasOnlyExcludedGroups = s.HasJudgedNothing && (len(r.SkippedGroups) > 0 || s.HasNamedGroups)
-	a := answer.Of(r)
+	s.HasOnlyExcludedGroups = s.HasJudgedNothing && (len(b.SkippedGroups) > 0 || s.HasNamedGroups)
 	isConfirmed := isProven && !isInDoubt
 	s.Verdict, s.IsOnlyPending, s.HasGroupAtRisk = a.Verdict(isConfirmed), a.IsOnlyPending(isConfirmed), a.HasGroupAtRisk()
-	moveForward(r.Findings, a.Lead)
 }
 
-func hasUnknownFact(r *finding.Report) bool {
-	return slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == finding.StageUnknown }) ||
-		slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.IsInconclusive() })
-}
-
-// moveForward makes a finding the first of its severity, for those who read only the first. lead may be nil.
-func moveForward(findings []finding.Finding, lead *finding.Finding) {
-	for i := range findings {
-		if &findings[i] == lead {
-			moved := *lead
-			first := slices.IndexFunc(findings, func(f finding.Finding) bool { return f.Severity == moved.Severity })
-			copy(findings[first+1:], findings[first:i])
-			findings[first] = moved
-			return
-		}
+// isProvenHealthy reports whether every checked group would resume correctly or is making progress, and MirrorMaker 2 was seen running.
+func isProvenHealthy(s *finding.Summary, model *flow.Model, b *body) bool {
+	switch {
+	case slices.ContainsFunc(b.Flows, finding.FlowInfo.MayLackRecords):
+		return false
+	case s.ExpectedGroups == 0 && needsNoGroups(model, b):
+		return true
+	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
+		return hasAcceptedRow(b) || hasAnsweredType(model)
+	case outcome.Rank(s.Outcome) > outcome.Rank(finding.OutcomeDuplicates): // those have their warning
+		return false
+	case b.PastedInputs.IsOffline(): // pasted output cannot show progress, so a pending partition does not count as healthy
+		isPending := func(row finding.PartitionResult) bool { return row.Status.State == finding.PartitionPending }
+		return !finding.IsAnyStalled(b.Partitions) && !slices.ContainsFunc(b.Partitions, isPending)
 	}
+	return !finding.IsAnyStalled(b.Partitions) && !slices.ContainsFunc(b.Flows, func(f finding.FlowInfo) bool {
+		mayBeStopped := f.SignOfStop != "" || f.LastActivity == nil && f.Running != finding.ProcessRunning
+		return mayBeStopped && slices.ContainsFunc(b.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
+	})
 }

@@ -16,6 +16,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+func firstWorkaround(d *causes.Diagnosis) *finding.FixStep {
+	for _, f := range d.Flows {
+		if step := translateWorkaround(f.Rows); step != nil {
+			return step
+		}
+	}
+	return nil
+}
+
 // translateWorkaround returns a `translate` command that sets exact target offsets by comparing records, or nil if it would help no
 // group. It covers every group of the run: one whose offset is right today would otherwise stay behind, should the flow have stopped.
 func translateWorkaround(rows []causes.Row) *finding.FixStep {
