@@ -109,7 +109,7 @@ func (t *trial) withFollowUps(r remedy, o outcome) (remedy, bool) {
 // withheld returns a remedy without steps, which asks the user to remove an obstacle first.
 func (t *trial) withheld(r remedy, o outcome) remedy {
 	fix := t.fixOf(r)
-	fix.AddCaution(fmt.Sprintf("This fix would lead to %s. %s Settle that in the same change.", o.obstacle(), o.objections()[0].cause))
+	fix.AddCaution(fmt.Sprintf("This fix would lead to %s. %s Settle that in the same change.", o.obstacle(), o.objections()[0].fullCause()))
 	return remedy{mode: r.mode, text: fix.Text, caution: fix.Parts.Caution, isWithheld: true}
 }
 

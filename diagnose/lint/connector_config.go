@@ -151,9 +151,9 @@ func (p nestedSetting) describe() draft {
 		slug:     slugs.MalformedValue,
 		severity: finding.Error,
 		at:       p.at,
-		cause: fmt.Sprintf("%s is a %s; a connector setting must be a single string, number or boolean.",
-			p.field.Key, p.field.Value.Kind),
-		fixes: p.setup.textOnlyFix("Write lists as one comma-separated string, and nested keys with dots."),
+		about:    p.field.Key,
+		cause:    fmt.Sprintf(" is a %s; a connector setting must be a single string, number or boolean.", p.field.Value.Kind),
+		fixes:    p.setup.textOnlyFix("Write lists as one comma-separated string, and nested keys with dots."),
 	}
 }
 
@@ -174,7 +174,8 @@ func (p nullSetting) describe() draft {
 		slug:        slugs.MalformedValue,
 		severity:    finding.Error,
 		at:          p.at,
-		cause:       printable(p.key) + " is null, which is neither an empty value nor the default.",
+		about:       printable(p.key),
+		cause:       " is null, which is neither an empty value nor the default.",
 		consequence: "Connect rejects the connector's configuration.",
 		fixes:       p.setup.fixBy(removal(p.at), `Give it a value, or remove the line. An empty value is written as "".`),
 	}
@@ -196,12 +197,13 @@ func (p repeatedSetting) describe() draft {
 		slug:     slugs.DuplicateKey,
 		severity: finding.Warning,
 		at:       p.at,
-		cause:    fmt.Sprintf("%s is already set on line %d; the last value is used.", p.first.Key, p.first.Line),
+		about:    p.first.Key,
+		cause:    fmt.Sprintf(" is already set on line %d; the last value is used.", p.first.Line),
 		fixes:    p.setup.textOnlyFix("Remove the line that you do not want."),
 	}
 	if p.hasSameValue {
 		d.severity = finding.Info
-		d.cause = fmt.Sprintf("%s is already set to the same value on line %d.", p.first.Key, p.first.Line)
+		d.cause = fmt.Sprintf(" is already set to the same value on line %d.", p.first.Line)
 	}
 	return d
 }

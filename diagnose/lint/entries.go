@@ -109,13 +109,13 @@ func (p repeatedEntry) describe() draft {
 		severity:       finding.Warning,
 		at:             s.entryLocation(p.again),
 		otherLocations: []location{s.entryLocation(p.first)},
-		cause: fmt.Sprintf("%s is already set to a different value on line %d. The last value silently takes precedence.",
-			key, p.first.Line),
-		fixes: s.textOnlyFix("Remove the line that you do not want: %d or %d.", p.first.Line, p.again.Line),
+		about:          key,
+		cause:          fmt.Sprintf(" is already set to a different value on line %d. The last value silently takes precedence.", p.first.Line),
+		fixes:          s.textOnlyFix("Remove the line that you do not want: %d or %d.", p.first.Line, p.again.Line),
 	}
 	if strings.TrimSpace(p.first.Value) == strings.TrimSpace(p.again.Value) {
 		d.severity = finding.Info
-		d.cause = fmt.Sprintf("%s is already set to the same value on line %d.", key, p.first.Line)
+		d.cause = fmt.Sprintf(" is already set to the same value on line %d.", p.first.Line)
 	}
 	if strings.TrimSpace(p.first.Value) == strings.TrimSpace(s.props.Value(p.first.Key)) {
 		d.fixes[0].changes = []change{{kind: removeRepeat, at: s.entryLocation(p.first), isCertain: true}}

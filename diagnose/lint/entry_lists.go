@@ -62,8 +62,9 @@ func (p brokenList) describe() draft {
 		slug:     slugs.MalformedLine,
 		severity: finding.Error,
 		at:       at,
-		cause: fmt.Sprintf("%s ends on its first line, because that line does not end with a backslash. So the list lacks %s.",
-			printable(at.key), strings.Join(ignored, ", ")),
+		about:    printable(at.key),
+		cause: fmt.Sprintf(" ends on its first line, because that line does not end with a backslash. So the list lacks %s.",
+			strings.Join(ignored, ", ")),
 		consequence: "Java reads each further line as a key of its own, which MirrorMaker 2 ignores.",
 		fixes:       fixes,
 	}

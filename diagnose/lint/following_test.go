@@ -53,7 +53,7 @@ func (tally *adviceTally) follow(t *testing.T, name string, files []loader.File)
 				continue
 			}
 			if errors[d.slug]++; round > 0 && errors[d.slug] > errorsBefore[d.slug] {
-				t.Errorf("%s: round %d brings the error %s: %s", name, round, d.slug, d.cause)
+				t.Errorf("%s: round %d brings the error %s: %s", name, round, d.slug, d.fullCause())
 			}
 		}
 		r.reviewAdvice()

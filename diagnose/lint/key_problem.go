@@ -33,12 +33,14 @@ func (p ineffectiveKey) describe() draft {
 		p.fault, p.severity, p.belongsTo = misspeltKeyInEffect, finding.Info, 0
 	}
 	wording := keyWordings[p.fault]
+	about, cause := splitWording(wording.cause)
 	severity, lack := p.rank()
 	d := draft{
 		slug:        wording.slug,
 		severity:    severity,
 		at:          p.at,
-		cause:       p.fillIn(wording.cause),
+		about:       p.fillIn(about),
+		cause:       p.fillIn(cause),
 		consequence: cmp.Or(wording.consequence, lack),
 		fixes:       p.fixes(),
 		isIdleKey:   lack == "" && p.isIdle(),

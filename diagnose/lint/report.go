@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
@@ -19,11 +20,12 @@ type draft struct {
 	// namedFlows are those that cause names, if it is about several. furtherFlows have the same finding on the same line.
 	namedFlows, furtherFlows []string
 	needsFixForEachFlow      bool // the words of the fix cover none of furtherFlows
-	cause                    string
-	consequence              string
-	observed                 finding.NamedValues
-	bugs                     []string
-	fixes                    []remedy
+	// about is the setting that the cause is about, or "". If it is set, cause goes on after that name, as in " is empty."
+	about, cause string
+	consequence  string
+	observed     finding.NamedValues
+	bugs         []string
+	fixes        []remedy
 	// repeats is the slug of an error that makes this finding needless, if it is on the same line and advises the same change.
 	repeats finding.Slug
 	// effects are the findings that follow from this one, and were merged into it.
@@ -95,6 +97,13 @@ func (r *report) addSummaries() {
 // maxOtherLocations limits how many further locations a finding lists.
 const maxOtherLocations = 99
 
+func (d draft) fullCause() string { return d.about + d.cause }
+
+// isNameOfKey reports whether a name is the key of a finding's line, with or without its prefixes. A key with spaces is a phrase.
+func isNameOfKey(name, key string) bool {
+	return strings.HasSuffix("."+key, "."+name) && !strings.Contains(name, " ")
+}
+
 func (d draft) key() findingKey {
 	return findingKey{slug: d.slug, file: d.at.file, key: d.at.key, line: d.at.line}
 }
@@ -129,7 +138,8 @@ func (r *report) findingOf(d draft, secrets *secret.Passwords) finding.Finding {
 		Subject:      d.at.subject(),
 		SubjectCount: 1 + len(d.otherLocations),
 		Observed:     d.observed,
-		Cause:        d.cause,
+		Cause:        d.fullCause(),
+		CauseSetting: d.about,
 		Consequence:  d.consequence,
 		Bugs:         d.bugs,
 		Consequences: d.effects,
@@ -151,6 +161,9 @@ func (r *report) findingOf(d draft, secrets *secret.Passwords) finding.Finding {
 	r.nameAllFlows(d, &f)
 	restoreAliasPlaceholders(&f, r.files.templateOf(d.at.file).AliasPlaceholders)
 	hideSecrets(&f, secrets)
+	if !isNameOfKey(f.CauseSetting, f.Subject.Key) {
+		f.CauseSetting = ""
+	}
 	f.Parts = r.partsOf(d, f.Fixes, secrets)
 	return f
 }

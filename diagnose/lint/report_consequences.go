@@ -63,7 +63,7 @@ func (d *draft) addPart(effect draft) {
 		Severity: effect.severity,
 		Subjects: []finding.Subject{effect.at.subject()},
 		Count:    1,
-		Cause:    effect.cause,
+		Cause:    effect.fullCause(),
 	})
 }
 
@@ -74,7 +74,7 @@ func (r *report) mergeAsConsequence(cause *draft, effect draft) {
 		return
 	}
 	cause.severity = finding.Error
-	cause.cause += fmt.Sprintf(" %s (%s).", strings.TrimSuffix(cmp.Or(effect.consequence, effect.cause), "."), code)
+	cause.cause += fmt.Sprintf(" %s (%s).", strings.TrimSuffix(cmp.Or(effect.consequence, effect.fullCause()), "."), code)
 	// Correcting a key that has no flow prefix would also enable the feature for the reverse flow.
 	hasReverse := func(f *flow) bool { return f.reverseFlowForGroups() != nil }
 	if finding.IsSwitchedOff(effect.slug) && cause.flow == "" && slices.ContainsFunc(r.files.flowsByName[effect.flow], hasReverse) {

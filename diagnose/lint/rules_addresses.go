@@ -88,7 +88,7 @@ func (p aliasWithoutAddress) describe() draft {
 		fixes:       s.fixBy(newLine(s.file, key, "HOST:9092"), "Set %s = HOST:9092.", key),
 	}
 	if written := p.cluster.Bootstrap; !written.IsDefault() {
-		d.at, d.cause = settingLocation(written), written.OriginalKey+" is empty."
+		d.at, d.about, d.cause = settingLocation(written), written.OriginalKey, " is empty."
 	}
 	return d
 }
@@ -96,9 +96,9 @@ func (p aliasWithoutAddress) describe() draft {
 type connectorWithoutAddress struct{ address setting }
 
 func (p connectorWithoutAddress) describe() draft {
-	cause := p.address.key + " is empty."
+	about, cause := p.address.key, " is empty."
 	if p.address.IsDefault() {
-		cause = fmt.Sprintf("The %s has no %s: MirrorMaker 2's own clients take their addresses only from this setting, "+
+		about, cause = "", fmt.Sprintf("The %s has no %s: MirrorMaker 2's own clients take their addresses only from this setting, "+
 			"whichever cluster the worker is connected to.", p.address.component, p.address.key)
 	}
 	return draft{
@@ -106,6 +106,7 @@ func (p connectorWithoutAddress) describe() draft {
 		severity:    finding.Error,
 		at:          p.address.location(),
 		flow:        p.address.flow.Name(),
+		about:       about,
 		cause:       cause,
 		consequence: "The connector does not start.",
 		fixes:       p.address.addFix("HOST:9092"),

@@ -91,24 +91,25 @@ type disabledCheckpoints struct {
 func (p disabledCheckpoints) describe() draft {
 	emit := p.flow.emitCheckpoints()
 	d := draft{slug: slugs.CheckpointsDisabled, severity: finding.Error, at: emit.location(), flow: p.flow.Name()}
+	d.about = mm2.KeyEmitCheckpointsEnabled
 	if p.isDeliberate {
 		d.observed = property("recordsOnly", "true")
 	}
 	if p.reverseSyncs {
 		d.severity = finding.Info
-		d.cause = "emit.checkpoints.enabled is false, and the reverse flow syncs group offsets; no offsets are translated " +
+		d.cause = " is false, and the reverse flow syncs group offsets; no offsets are translated " +
 			"in this direction. From 3.9 on, the connector's configuration is rejected with an ERROR in the log, but " +
 			"replication continues."
 		return d
 	}
 	if p.isDeliberate {
 		d.severity = finding.Info
-		d.cause = "emit.checkpoints.enabled and sync.group.offsets.enabled are both false, so only records are " +
+		d.cause = " and sync.group.offsets.enabled are both false, so only records are " +
 			"replicated and consumers cannot resume at their offsets after a failover. From 3.9 on, the checkpoint " +
 			"connector's configuration is rejected with an ERROR in the log, but replication continues."
 		return d
 	}
-	d.cause = "emit.checkpoints.enabled is false, so the checkpoint connector has no tasks (from 3.9 on, its " +
+	d.cause = " is false, so the checkpoint connector has no tasks (from 3.9 on, its " +
 		"configuration is rejected)."
 	d.consequence = "No group offsets are replicated."
 	d.fixes = emit.changeFix("true")

@@ -17,7 +17,7 @@ import (
 type clientRule struct {
 	key      string // the setting to report
 	isBroken func(c client) bool
-	cause    string // {value} stands for the setting's value
+	cause    string // {value} stands for the setting's value, and a leading {key} for key
 	fix      clientFix
 	// consequence is empty if it is that the client does not start.
 	consequence string
@@ -173,12 +173,14 @@ type clientConflict struct {
 
 func (p clientConflict) describe() draft {
 	f := p.setting.flow
+	about, cause := splitWording(p.rule.cause)
 	return draft{
 		slug:        slugs.MalformedValue,
 		severity:    finding.Error,
 		at:          p.setting.location(),
 		flow:        f.Name(),
-		cause:       strings.ReplaceAll(p.rule.cause, "{value}", printable(strings.TrimSpace(p.setting.Value))),
+		about:       strings.ReplaceAll(about, "{key}", p.rule.key),
+		cause:       strings.ReplaceAll(cause, "{value}", printable(strings.TrimSpace(p.setting.Value))),
 		consequence: cmp.Or(p.rule.consequence, "The client does not start, nor does anything that depends on it."),
 		fixes:       p.rule.fix(p.client, p.setting),
 	}

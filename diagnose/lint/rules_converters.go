@@ -69,16 +69,17 @@ func (p wrongConverter) describe() draft {
 		severity:    finding.Warning,
 		at:          c.location(),
 		flow:        c.flow.Name(),
+		about:       c.key,
 		consequence: "Consumers of the target topic, and MirrorMaker 2 itself after a restart, read different bytes.",
 		fixes:       c.changeFix(mm2.ByteArrayConverterClass),
 	}
 	effect := "the replicated records no longer match the source"
 	switch {
 	case c.key == mm2.KeyHeaderConverter:
-		d.cause = fmt.Sprintf("%s is %s: headers are re-encoded during replication.", c.key, class)
+		d.cause = fmt.Sprintf(" is %s: headers are re-encoded during replication.", class)
 		return d
 	case c.component == conf.HeartbeatConnector:
-		d.cause = fmt.Sprintf("%s is %s: the %ss of heartbeat records are re-encoded.", c.key, class, part)
+		d.cause = fmt.Sprintf(" is %s: the %ss of heartbeat records are re-encoded.", class, part)
 		return d
 	case c.component == conf.CheckpointConnector:
 		effect = "checkpoints become unreadable"
@@ -86,8 +87,8 @@ func (p wrongConverter) describe() draft {
 		effect += ", and checkpoints become unreadable"
 	}
 	d.severity = finding.Error
-	d.cause = fmt.Sprintf("%s is %s. MirrorMaker 2 handles records as raw bytes; this converter re-encodes their %ss, so %s.",
-		c.key, class, part, effect)
+	d.cause = fmt.Sprintf(" is %s. MirrorMaker 2 handles records as raw bytes; this converter re-encodes their %ss, so %s.",
+		class, part, effect)
 	return d
 }
 

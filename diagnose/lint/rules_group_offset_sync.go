@@ -76,13 +76,16 @@ func (p disabledGroupOffsetSync) describe() draft {
 		d.cause = fmt.Sprintf("Only the reverse flow syncs group offsets. That is correct as long as the groups run on %s; "+
 			"before they move to %s permanently, swap the setting between the two flows.", f.Target, f.Source)
 	case lacksCheckpoints:
-		d.cause = "sync.group.offsets.enabled is not set and defaults to false; it also needs checkpoints, which are " +
+		d.about = mm2.KeySyncGroupOffsetsEnabled
+		d.cause = " is not set and defaults to false; it also needs checkpoints, which are " +
 			"disabled here. No offsets are committed on the target."
 	case sync.IsDefault():
-		d.cause = "sync.group.offsets.enabled is not set and defaults to false: checkpoints are emitted, but no offsets " +
+		d.about = mm2.KeySyncGroupOffsetsEnabled
+		d.cause = " is not set and defaults to false: checkpoints are emitted, but no offsets " +
 			"are committed on the target."
 	default:
-		d.cause = "sync.group.offsets.enabled is false: checkpoints are emitted, but no offsets are committed on the target."
+		d.about = mm2.KeySyncGroupOffsetsEnabled
+		d.cause = " is false: checkpoints are emitted, but no offsets are committed on the target."
 	}
 	return d
 }

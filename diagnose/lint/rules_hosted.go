@@ -33,8 +33,9 @@ func (p refusedFactor) describe() draft {
 	if p.IsDefault() {
 		verb, d.fixes = "defaults to", p.addFix(fmt.Sprint(confluentCloudReplicas))
 	}
-	d.cause = fmt.Sprintf("%s %s %d, but %s has an address of Confluent Cloud, which accepts only %d.",
-		p.key, verb, p.replicas, p.cluster, confluentCloudReplicas)
+	d.about = p.key
+	d.cause = fmt.Sprintf(" %s %d, but %s has an address of Confluent Cloud, which accepts only %d.",
+		verb, p.replicas, p.cluster, confluentCloudReplicas)
 	return d
 }
 

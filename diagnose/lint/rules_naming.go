@@ -170,7 +170,8 @@ func (p blankAlias) describe() draft {
 		severity:    finding.Warning,
 		at:          p.alias.location(),
 		flow:        p.alias.flow.Name(),
-		cause:       p.alias.key + " is empty, so different flows share their internal topics, and nothing prevents a loop.",
+		about:       p.alias.key,
+		cause:       " is empty, so different flows share their internal topics, and nothing prevents a loop.",
 		consequence: "Flows share internal topics, and tools that look them up by name cannot find them.",
 		fixes:       p.alias.keepNamesFix(),
 	}
@@ -207,12 +208,13 @@ func (p blankSeparator) describe() draft {
 		severity:    finding.Warning,
 		at:          p.separator.location(),
 		flow:        f.Name(),
-		cause:       "replication.policy.separator is empty, so MirrorMaker 2 cannot tell alias from topic, or detect loops.",
+		about:       "replication.policy.separator",
+		cause:       " is empty, so MirrorMaker 2 cannot tell alias from topic, or detect loops.",
 		consequence: "The internal topic names change, and tools cannot find them.",
 		fixes:       p.separator.keepNamesFix(),
 	}
 	if p.keepsNames {
-		d.cause = "replication.policy.separator is empty. That is unnecessary, because your replication " +
+		d.cause = " is empty. That is unnecessary, because your replication " +
 			"policy already keeps topic names unchanged."
 		d.fixes, d.repeats = p.separator.removeFix("Remove the line."), slugs.SeparatorMismatch
 	}

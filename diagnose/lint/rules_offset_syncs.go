@@ -31,7 +31,8 @@ func (p disabledOffsetSyncs) describe() draft {
 		severity: finding.Error,
 		at:       p.emit.location(),
 		flow:     p.emit.flow.Name(),
-		cause: "emit.offset-syncs.enabled is false: no offset syncs are written, and checkpoints depend on them (from 3.9 " +
+		about:    mm2.KeyEmitOffsetSyncsEnabled,
+		cause: " is false: no offset syncs are written, and checkpoints depend on them (from 3.9 " +
 			"on, the checkpoint connector rejects this combination).",
 		consequence: "No group offsets are replicated.",
 		fixes:       p.emit.changeFix("true"),
@@ -69,9 +70,10 @@ func (p offsetSyncsConflict) describe() draft {
 		at:             settingLocation(p.other),
 		otherLocations: []location{p.emit.location()},
 		flow:           f.Name(),
-		cause: fmt.Sprintf("%s is set, but emit.offset-syncs.enabled is false (%s). From 3.9.0 on, the source connector "+
+		about:          p.other.Key,
+		cause: fmt.Sprintf(" is set, but emit.offset-syncs.enabled is false (%s). From 3.9.0 on, the source connector "+
 			"rejects this combination: `MirrorSourceConnector can't setup offset-syncs feature while "+
-			"emit.offset-syncs.enabled set to false`.", p.other.Key, p.emit.location()),
+			"emit.offset-syncs.enabled set to false`.", p.emit.location()),
 		consequence: "The source connector does not start, so no topics are replicated.",
 		fixes: append(p.emit.changeFix("true"),
 			f.setup.fixBy(removal(settingLocation(p.other)), "To replicate only data, remove %s.", p.other.OriginalKey)...),
@@ -104,7 +106,8 @@ func (p sparseOffsetSyncs) describe() draft {
 		severity:    finding.Info,
 		at:          p.lag.location(),
 		flow:        p.lag.flow.Name(),
-		cause:       fmt.Sprintf("offset.lag.max is %d, so a partition's offset syncs can be that many records apart.", p.records),
+		about:       "offset.lag.max",
+		cause:       fmt.Sprintf(" is %d, so a partition's offset syncs can be that many records apart.", p.records),
 		consequence: "After a failover, even a group without lag can get that many duplicates on each partition.",
 		fixes:       p.lag.changeFix(fmt.Sprint(defaultOffsetLagMax)),
 	}

@@ -116,8 +116,11 @@ func (p outrankedByCopy) describe() draft {
 type outrankedByUnprefixed struct{ outrankedLine }
 
 func (p outrankedByUnprefixed) describe() draft {
-	cause := fmt.Sprintf("%s without a prefix (%s) overrides %s, so the worker gets %s.", p.key, p.winner.Origin(), p.entry.Key, p.winner.Value)
-	return p.draft(cause, removal(settingLocation(p.winner)), "Remove "+p.winner.OriginalKey+" for this line to take effect, or else remove this line.")
+	cause := fmt.Sprintf(" without a prefix (%s) overrides %s, so the worker gets %s.", p.winner.Origin(), p.entry.Key, p.winner.Value)
+	advice := "Remove " + p.winner.OriginalKey + " for this line to take effect, or else remove this line."
+	d := p.draft(cause, removal(settingLocation(p.winner)), advice)
+	d.about = p.key
+	return d
 }
 
 type outrankedByCluster struct{ outrankedLine }

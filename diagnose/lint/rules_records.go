@@ -42,7 +42,8 @@ func (p toleratedErrors) describe() draft {
 		severity: severity,
 		at:       p.tolerance.location(),
 		flow:     f.Name(),
-		cause:    "errors.tolerance is all, so the source connector drops every record " + failure + ".",
+		about:    "errors.tolerance",
+		cause:    " is all, so the source connector drops every record " + failure + ".",
 		consequence: "Dropped records are missing on " + f.Target + " for good, while the connector stays RUNNING and shows " +
 			"no replication lag.",
 		fixes: fixes,

@@ -47,8 +47,9 @@ func (p unsecuredRedirection) describe() draft {
 		harmsOnlyOffsets: c.component == conf.CheckpointConnector,
 		at:               p.address.location(),
 		flow:             f.Name(),
-		cause: fmt.Sprintf("%s sends the %s's records to an address for which target.cluster. has %s, but that producer uses ",
-			p.address.location().key, c.component, c.knownProtocol()),
+		about:            p.address.location().key,
+		cause: fmt.Sprintf(" sends the %s's records to an address for which target.cluster. has %s, but that producer uses ",
+			c.component, c.knownProtocol()),
 		consequence: "The task is RUNNING, but writes nothing to " + c.alias + ".",
 		fixes:       f.setup.textOnlyFix("Give these settings the values that they have under target.cluster.: %s.", strings.Join(keys, ", ")),
 	}

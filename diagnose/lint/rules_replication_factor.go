@@ -327,15 +327,16 @@ func (p highDefaultFactor) describe() draft {
 		severity: finding.Warning,
 		at:       p.location(),
 		flow:     p.flow.Name(),
-		cause: fmt.Sprintf("%s is not set and defaults to %d, while every other replication factor is at most %d.",
-			p.key, p.replicas, p.highestInFlow),
+		about:    p.key,
+		cause: fmt.Sprintf(" is not set and defaults to %d, while every other replication factor is at most %d.",
+			p.replicas, p.highestInFlow),
 		consequence: topicNotCreated,
 		fixes:       fixes,
 	}
 	if p.isOfOtherCluster {
 		d.severity = finding.Info
-		d.cause = fmt.Sprintf("%s is not set and defaults to %d. The topic is on %s, and the lower factors in the configuration "+
-			"show only the size of %s.", p.key, p.replicas, p.cluster, p.flow.Target)
+		d.cause = fmt.Sprintf(" is not set and defaults to %d. The topic is on %s, and the lower factors in the configuration "+
+			"show only the size of %s.", p.replicas, p.cluster, p.flow.Target)
 		d.fixes = p.flow.setup.textOnlyFix("How many brokers does %s have? With %d or more, change nothing. With fewer, set %s to "+
 			"their number.", p.cluster, p.replicas, p.writtenKey())
 	}
@@ -404,10 +405,10 @@ func (p lowFactor) describe() draft {
 		harmsOnlyOffsets: p.role == translationTopic,
 		at:               p.location(),
 		flow:             p.flow.Name(),
-		cause: fmt.Sprintf("%s is 1, although %s. A topic with one replica is lost if its broker is "+
-			"lost.", p.key, hint),
-		consequence: consequenceOfLoss[p.role],
-		fixes:       p.fixes(),
+		about:            p.key,
+		cause:            fmt.Sprintf(" is 1, although %s. A topic with one replica is lost if its broker is lost.", hint),
+		consequence:      consequenceOfLoss[p.role],
+		fixes:            p.fixes(),
 	}
 }
 
@@ -444,7 +445,8 @@ func (p highFactor) describe() draft {
 		severity:    severity,
 		at:          p.location(),
 		flow:        p.flow.Name(),
-		cause:       fmt.Sprintf("%s is %d, but the topic is on %s, and %s.", p.key, p.replicas, p.cluster, hint),
+		about:       p.key,
+		cause:       fmt.Sprintf(" is %d, but the topic is on %s, and %s.", p.replicas, p.cluster, hint),
 		consequence: topicNotCreated,
 		fixes:       fixes,
 	}

@@ -154,7 +154,8 @@ func (p unusableCredentials) describe() draft {
 			"file (java.security.auth.login.config), or they are missing.", protocol, p.alias)
 	case missingMechanism:
 		d.severity, d.fixes = finding.Error, p.addFix("sasl.mechanism", mechanismOf(p.setting("sasl.jaas.config").Value))
-		d.cause = fmt.Sprintf("sasl.mechanism is not set for %s and defaults to GSSAPI (Kerberos), which does not match the "+
+		d.about = "sasl.mechanism"
+		d.cause = fmt.Sprintf(" is not set for %s and defaults to GSSAPI (Kerberos), which does not match the "+
 			"configured login module.", p.alias)
 	case saslWithoutProtocol:
 		d.fixes = p.addFix("security.protocol", "SASL_SSL")

@@ -59,7 +59,8 @@ func (p disabledSource) describe() draft {
 		severity:    finding.Warning,
 		at:          enabled.location(),
 		flow:        f.Name(),
-		cause:       "enabled is false, so the source connector starts no tasks.",
+		about:       "enabled",
+		cause:       " is false, so the source connector starts no tasks.",
 		consequence: "Nothing is replicated for " + f.Name() + ".",
 		fixes:       f.setup.textOnlyFix("To replicate, set enabled to true or remove it."),
 	}

@@ -62,7 +62,7 @@ func pemRules(store, inlineKey string) []clientRule {
 		{
 			key:      inlineKey,
 			isBroken: func(c client) bool { return !isPEMInAnyCase(c) },
-			cause:    inlineKey + " is read only with " + store + "type = PEM; the default type is JKS.",
+			cause:    "{key} is read only with " + store + "type = PEM; the default type is JKS.",
 			fix:      setOnSameClient(store+"type", "PEM"),
 		},
 		{

@@ -108,8 +108,9 @@ func (p reusedStorageTopic) describe() draft {
 		severity:       finding.Error,
 		at:             p.at,
 		otherLocations: []location{p.other},
-		cause: fmt.Sprintf("%s and %s are the same topic, %s, so the worker treats its own records as invalid.",
-			p.other.key, p.at.key, p.topic),
+		about:          p.other.key,
+		cause: fmt.Sprintf(" and %s are the same topic, %s, so the worker treats its own records as invalid.",
+			p.at.key, p.topic),
 		consequence: "The worker does not start, or loses connectors and offsets.",
 		fixes:       p.setup.textOnlyFix("Use a separate topic for each of the three."),
 	}

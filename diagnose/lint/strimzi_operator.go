@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -119,6 +120,9 @@ func (p rejectedByOperator) describe() draft {
 		consequence: "The operator rejects the resource.",
 		fixes:       textFix(mm2.ModeStrimzi, sentence(p.Fix)),
 	}
+	if p.Kind == conf.UnknownAlias { // its reason is about the field with the alias
+		d.about, d.cause = p.Key, strings.TrimPrefix(d.cause, p.Key)
+	}
 	if p.Kind == conf.DuplicateEntry {
 		d.slug = slugs.DuplicateKey
 		d.cause = sentence(p.Summary + ": " + p.Reason)
@@ -134,7 +138,8 @@ func (p noMirrors) describe() draft {
 		slug:     slugs.StrimziMissingField,
 		severity: finding.Warning,
 		at:       p.at,
-		cause:    "spec.mirrors is empty, so nothing is replicated.",
+		about:    "spec.mirrors",
+		cause:    " is empty, so nothing is replicated.",
 		fixes:    textFix(mm2.ModeStrimzi, "Add an entry with the source and its connectors."),
 	}
 }

@@ -106,7 +106,8 @@ func (p repeatedField) describe() draft {
 		slug:     slugs.DuplicateKey,
 		severity: finding.Warning,
 		at:       p.at,
-		cause:    p.name + " is set again further down; unless kubectl rejects the duplicate, the last one is used.",
+		about:    p.name,
+		cause:    " is set again further down; unless kubectl rejects the duplicate, the last one is used.",
 		fixes:    p.setup.textOnlyFix("Merge the two."),
 	}
 }

@@ -131,11 +131,12 @@ func checkConnectorTypes(s *setup, connector *confdoc.Node, path string) problem
 	return found
 }
 
-func rejectedByKubernetes(s *setup, at location, cause, advice string) draft {
+func rejectedByKubernetes(s *setup, at location, about, cause, advice string) draft {
 	return draft{
 		slug:        slugs.MalformedValue,
 		severity:    finding.Error,
 		at:          at,
+		about:       about,
 		cause:       cause,
 		consequence: "Kubernetes rejects the resource.",
 		fixes:       textFix(s.mode, advice),
@@ -157,8 +158,8 @@ func (p wrongType) describe() draft {
 		confdoc.MapNode:    "Nest fields under it.",
 		confdoc.ListNode:   "Begin each entry with a hyphen.",
 	}
-	cause := fmt.Sprintf("%s is a %s, but must be a %s.", p.field.Key, p.field.Value.Kind, p.want)
-	return rejectedByKubernetes(p.setup, p.at, cause, advice[p.want])
+	cause := fmt.Sprintf(" is a %s, but must be a %s.", p.field.Value.Kind, p.want)
+	return rejectedByKubernetes(p.setup, p.at, p.field.Key, cause, advice[p.want])
 }
 
 type tooFewTasks struct {
@@ -168,7 +169,7 @@ type tooFewTasks struct {
 }
 
 func (p tooFewTasks) describe() draft {
-	return rejectedByKubernetes(p.setup, p.at, "tasksMax is "+p.value+", but must be at least 1.", "Use an integer of 1 or more.")
+	return rejectedByKubernetes(p.setup, p.at, "tasksMax", " is "+p.value+", but must be at least 1.", "Use an integer of 1 or more.")
 }
 
 type unknownState struct {
@@ -179,7 +180,7 @@ type unknownState struct {
 
 func (p unknownState) describe() draft {
 	cause := fmt.Sprintf("%q is not one of running, paused, stopped.", printable(p.state))
-	return rejectedByKubernetes(p.setup, p.at, cause, "Use running, paused or stopped.")
+	return rejectedByKubernetes(p.setup, p.at, "", cause, "Use running, paused or stopped.")
 }
 
 type unknownAuthentication struct {
@@ -196,5 +197,5 @@ func (p unknownAuthentication) describe() draft {
 		advice = "Use type: custom with sasl: true, and put the authentication settings under config."
 	}
 	cause := fmt.Sprintf("%q is not one of %s, the types that %s of the resource supports.", printable(p.name), supported, p.api)
-	return rejectedByKubernetes(p.setup, p.at, cause, advice)
+	return rejectedByKubernetes(p.setup, p.at, "", cause, advice)
 }

@@ -79,7 +79,7 @@ func rewriteTexts(f *finding.Finding, rewrite func(string) string) {
 		}
 	}
 
-	apply(&f.Flow, &f.Cause, &f.Consequence, &f.Subject.Key)
+	apply(&f.Flow, &f.Cause, &f.CauseSetting, &f.Consequence, &f.Subject.Key)
 	for i := range f.Subjects {
 		apply(&f.Subjects[i].Key)
 	}
@@ -94,4 +94,14 @@ func rewriteTexts(f *finding.Finding, rewrite func(string) string) {
 			}
 		}
 	}
+}
+
+// splitWording separates the placeholder for a setting, with which the wording of a cause may begin, from the rest.
+func splitWording(cause string) (about, rest string) {
+	for _, name := range []string{"{key}", "{prefix}{key}", "{name}"} {
+		if strings.HasPrefix(cause, name+" ") {
+			return name, cause[len(name):]
+		}
+	}
+	return "", cause
 }

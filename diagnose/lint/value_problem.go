@@ -51,11 +51,13 @@ func invalidValueIn(found problems) (invalidValue, bool) {
 
 func (p invalidValue) describe() draft {
 	wording := valueWordings[p.fault]
+	about, cause := splitWording(wording.cause)
 	d := draft{
 		slug:             wording.slug,
 		severity:         wording.severity,
 		at:               p.at,
-		cause:            p.fillIn(wording.cause),
+		about:            p.fillIn(about),
+		cause:            p.fillIn(cause),
 		fixes:            p.faultToFix().fixes(),
 		harmsOnlyOffsets: p.fault == groupsWithSpaces,
 	}

@@ -110,7 +110,7 @@ var valueWordings = map[valueFault]valueWording{
 	negativeOffsetLag: {
 		slug:     slugs.MalformedValue,
 		severity: finding.Warning,
-		cause:    "offset.lag.max is a number of records and cannot be negative.",
+		cause:    "{name} is a number of records and cannot be negative.",
 	},
 	noCheckpointInterval: {
 		slug:     slugs.MalformedValue,

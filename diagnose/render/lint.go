@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -65,24 +64,12 @@ func (p *printer) lintDetails(fwf *FindingsWithFiles, blocks []lintBlock) {
 // lintBlock holds the findings of one code that have the same cause, or the same steps as their fix, in the same file.
 type lintBlock []*finding.Finding
 
-// splitCause separates the name of a finding's own setting from what the cause says about it, so that the same
-// statement about several settings counts as one cause. The setting is "" if the cause does not begin with it.
-func splitCause(f *finding.Finding) (setting, statement string) {
-	setting, statement, _ = strings.Cut(f.Cause, " ")
-	isOwnSetting := strings.HasSuffix("."+f.Subject.Key, "."+setting)
-	next, _ := utf8.DecodeRuneInString(statement)
-	if !isOwnSetting || !unicode.IsLower(next) {
-		return "", f.Cause
-	}
-	return setting, statement
-}
-
 // causes states each cause of the block once.
 func (b lintBlock) causes() string {
 	var statements []string
 	alike := map[string]lintBlock{}
 	for _, f := range b {
-		_, statement := splitCause(f)
+		statement := f.CauseStatement()
 		if alike[statement] == nil {
 			statements = append(statements, statement)
 		}
@@ -102,9 +89,7 @@ func isSameMistake(a, b *finding.Finding) bool {
 func (b lintBlock) sharedCause() string {
 	var settings []string
 	for _, f := range b {
-		if setting, _ := splitCause(f); !slices.Contains(settings, setting) {
-			settings = append(settings, setting)
-		}
+		settings = lists.AppendNew(settings, f.CauseSetting)
 	}
 	if len(settings) == 1 {
 		return b[0].Cause
@@ -179,8 +164,7 @@ func (fwf *FindingsWithFiles) lintBlocks(hideInfo bool) (blocks []lintBlock) {
 		if hideInfo && f.Severity == finding.Info {
 			continue
 		}
-		_, statement := splitCause(f)
-		key := blockKey{codeOf(f), f.Severity, f.Subject.File, statement}
+		key := blockKey{codeOf(f), f.Severity, f.Subject.File, f.CauseStatement()}
 		// Without a file, only a finding's own heading names its subject.
 		if at, seen := indexes[key]; seen && key.file != "" {
 			blocks[at] = append(blocks[at], f)

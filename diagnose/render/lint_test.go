@@ -97,7 +97,7 @@ func TestSameStatementAboutSeveralSettingsIsOneCause(t *testing.T) {
 	r := &FindingsWithFiles{}
 	for _, setting := range []string{"x.y", "z", "w"} {
 		subject := finding.Subject{File: "mm2.properties", Key: "a->b." + setting}
-		r.Findings = append(r.Findings, finding.Finding{Subject: subject, Cause: setting + " has no effect."})
+		r.Findings = append(r.Findings, finding.Finding{Subject: subject, Cause: setting + " has no effect.", CauseSetting: setting})
 	}
 	r.Findings[2].Subject.File = "other.properties"
 	var causes []string

@@ -1,7 +1,11 @@
 // Package finding defines findings and reports. The checks and lint rules that produce them live in other packages.
 package finding
 
-import "github.com/mm2doctor/mm2doctor/internal/snapshot"
+import (
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
 
 // Subject identifies what a finding is about. Topic is always the source topic name. Partition is nil unless exactly one is affected.
 type Subject struct {
@@ -54,6 +58,9 @@ type Finding struct {
 	// for a fault that lasts.
 	OccurredMs int64 `json:"-"`
 
+	// CauseSetting is the name of Subject.Key, or of its end, if Cause begins with that name and says something about it. check
+	// shows the same statement about several settings as one cause.
+	CauseSetting string `json:"-"`
 	// IsIdleKey marks a setting that nothing reads, and that can be removed without a replacement. check shows those of
 	// one file as one entry.
 	IsIdleKey bool `json:"-"`
@@ -75,6 +82,9 @@ type Finding struct {
 	Notice string `json:"-"`
 	Kind   string `json:"-"` // variant of the problem; findings of different kinds need different fixes and are not merged
 }
+
+// CauseStatement returns what Cause says about CauseSetting, or all of Cause if it has no such setting.
+func (f *Finding) CauseStatement() string { return strings.TrimPrefix(f.Cause, f.CauseSetting+" ") }
 
 func (f *Finding) AddEvidence(name string, value any) {
 	f.Observed = append(f.Observed, snapshot.NameValue{Name: name, Value: value})
