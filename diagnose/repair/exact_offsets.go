@@ -91,7 +91,8 @@ func areAllTopicsOf(f *flow.Flow, groups, topics []string) bool {
 }
 
 // RewindFix lowers target offsets that are too high. What raised them has usually raised the group's others too, where the
-// offset syncs may not prove it, so the fix also covers each other topic in which exact offsets do no harm.
+// offset syncs may not prove it, so the fix also covers each other topic in which exact offsets do no harm. Rewinds of one flow
+// are joined and worded again, so add to its text only with AddRemark.
 func RewindFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
 	groups, all := distinct(rows, groupOfRow), slices.Clone(rows)
 	for _, group := range groups {

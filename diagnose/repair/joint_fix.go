@@ -77,10 +77,8 @@ func (fix Fix) places() []place {
 	return lists.Map(e.connectors(), func(connector string) place { return place{flow: f.Name(), connector: connector} })
 }
 
-// isRewind reports whether the fix is still as RewindFix has made it.
-func (fix Fix) isRewind() bool {
-	return len(fix.rewound) > 0 && len(fix.Steps) == 1 && fix.Text == rewindText(fix.Flow, fix.rewound)
-}
+// isRewind reports whether the fix is one command of RewindFix, and has no remark.
+func (fix Fix) isRewind() bool { return len(fix.rewound) > 0 && len(fix.Steps) == 1 }
 
 func joinRewinds(parts []Fix) (Fix, bool) {
 	rows := lists.FlatMap(parts, func(part Fix) []flow.GroupPartition { return part.rewound })

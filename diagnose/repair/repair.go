@@ -35,6 +35,11 @@ type Fix struct {
 	rewound []flow.GroupPartition // the rows of a RewindFix that needs no answer about a group's home
 }
 
+// AddRemark appends a sentence that holds for this fix alone, which therefore is not joined with other rewinds.
+func (fix *Fix) AddRemark(sentence string) {
+	fix.Text, fix.rewound = fix.Text+" "+sentence, nil
+}
+
 // Step is one action of a fix.
 type Step interface {
 	// plan says what the step would do after the earlier steps of its fix, whose effects m holds. It must not change m.

@@ -136,7 +136,8 @@ func ReviewFileFix(f *flow.Flow, fix finding.Fix, effects []gate.Effect) finding
 	fix.Steps = slices.Clone(fix.Steps)
 	fix.Steps[0].Effects, fix.Steps[0].OnlyIf = effects, t.conditions
 	for _, preface := range slices.Backward(prefaces(t.conditions)) {
-		if !strings.Contains(fix.Text, preface) { // check has stated the same condition
+		// A snapshot stores the conditions that check has stated only as a part of the text.
+		if !strings.Contains(fix.Text, preface) {
 			fix.AddCaution(preface)
 		}
 	}

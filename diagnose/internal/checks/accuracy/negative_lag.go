@@ -63,9 +63,9 @@ func (p offsetBeyondLogEnd) Finding() *finding.Finding {
 func (offsetBeyondLogEnd) Fixes(m check.MergedFinding) []repair.Fix {
 	if rows := m.GroupPartitions(); !slices.ContainsFunc(rows, mayHaveCheckpointBeyondEnd) {
 		fix := repair.RewindFix(m.Flow, rows)
-		fix.Text += " No checkpoint has this offset, so MirrorMaker 2 will not restore it."
+		fix.AddRemark("No checkpoint has this offset, so MirrorMaker 2 will not restore it.")
 		if slices.ContainsFunc(rows, flow.GroupPartition.ActiveOnTarget) {
-			fix.Text += " For mm2doctor translate, a group must have no members there."
+			fix.AddRemark("For mm2doctor translate, a group must have no members there.")
 		}
 		return []repair.Fix{fix}
 	}
