@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
@@ -31,7 +32,7 @@ func isJudgedByRecords(row flow.GroupPartition) bool {
 func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *finding.ResumePoint) {
 	waiting := activity.Progress(row).Waiting
 	point := &finding.ResumePoint{Loss: finding.Loss{Unreplicated: waiting}}
-	point.Missing, point.Why = residence.UnconsumedRecordsBeforeStart(row)
+	point.Missing, point.Why = unconsumedRecordsBeforeStart(row)
 	switch {
 	case point.Missing != nil:
 		return finding.OutcomeRecordsMissing, point
@@ -89,4 +90,15 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 		}
 	}
 	return out
+}
+
+// unconsumedRecordsBeforeStart counts the records that the group has yet to consume, that the flow started after, and
+// that the target lacks. If there is only a reason and no count, the target may lack some.
+func unconsumedRecordsBeforeStart(row flow.GroupPartition) (missing *finding.CountRange, why string) {
+	sourceOffset := row.SourceOffset().ValueOr(-1)
+	if sourceOffset < 0 || residence.Of(row.Flow, row.Group).Home == residence.OnTarget {
+		return nil, ""
+	}
+	passed := offsetbounds.RecordsPassedOver(row, offsetbounds.Of(row, sourceOffset))
+	return passed.Missing, passed.Why
 }

@@ -41,3 +41,12 @@ func (c *Cluster) SilentGroupOmission() *snapshot.UnknownReason {
 func NeedsGroupList(patterns []string) bool {
 	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return !IsLiteralPattern(pattern) })
 }
+
+// HasNoCommits reports whether a complete list of the source's groups shows no committed offset in any topic.
+func (f *Flow) HasNoCommits() bool {
+	mayHaveCommitted := func(g snapshot.Group) bool {
+		return g.UsesConsumerProtocol() && (g.Offsets.Unknown() || len(g.Offsets.OrZero()) > 0)
+	}
+	isComplete := f.Src.Groups().Known() && f.Src.GroupsComplete.OrZero() && !f.Model.IsFromPaste()
+	return isComplete && !slices.ContainsFunc(f.Src.Groups().OrZero(), mayHaveCommitted)
+}

@@ -100,3 +100,7 @@ func (r VersionRange) String() string {
 // LosesSyncsAtRestart has the releases 3.4.1 to 3.7.0. Their checkpoint task translates from many offset syncs, but loads only
 // the newest of each partition when it starts (KAFKA-15905).
 const LosesSyncsAtRestart TranslationGenerationSet = 1<<Gen341 | 1<<Gen352
+
+// MaxSyncsInFlight is the number of offset syncs that a source task can have in flight. Further syncs wait for the
+// next offset commit (KAFKA-12558, 3.4.1).
+const MaxSyncsInFlight = 10

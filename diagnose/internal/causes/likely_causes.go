@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 )
 
 // addLikelyCauses reports the signs in pasted output that no finding accounts for.
@@ -16,7 +15,7 @@ func (e *explainer) addLikelyCauses() {
 	if !e.model.IsFromPaste() || !e.isWhole {
 		return
 	}
-	_, topics, _ := selection.Patterns(e.model)
+	_, topics, _ := flow.SelectedPatterns(e.model)
 	for _, f := range e.model.Flows {
 		for _, sign := range signs.Find(f) {
 			isAccountedFor := slices.ContainsFunc(e.candidates, func(c *candidate) bool { return c.finding.Flow == f.Name() && accountsFor(c.finding, sign) })

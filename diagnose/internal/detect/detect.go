@@ -19,7 +19,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -51,7 +50,7 @@ type detector struct {
 
 // Run runs the checks with the given codes, or all if onlyCodes is nil. It also looks for the names that were asked for or expected.
 func Run(model *flow.Model, onlyCodes []finding.Code, want lint.Expectations) Results {
-	groups, topics, invalid := selection.Patterns(model)
+	groups, topics, invalid := flow.SelectedPatterns(model)
 	d := detector{model: model, Results: Results{NotChecked: invalid}}
 	d.run(slices.DeleteFunc(allChecks(), func(c check.Check) bool { return onlyCodes != nil && !slices.Contains(onlyCodes, c.Code) }))
 	d.checkRequestedNames(groups, topics)

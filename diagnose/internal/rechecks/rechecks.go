@@ -25,7 +25,7 @@ import (
 // For returns the requests that follow from a report. If waits is set, they include those that take a while or read further groups.
 func For(d *causes.Diagnosis, r *finding.Report, waits bool) []flow.RecheckRequest {
 	model := d.Model
-	requests := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
+	requests := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), rechecksForProducers(model),
 		progressRechecks(model, r), arrivalRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r),
 		sourceConnectorRechecks(model))
 	if !waits {
@@ -244,6 +244,20 @@ func isHeldUp(row flow.GroupPartition) bool {
 func outageRechecks(r *finding.Report) []flow.RecheckRequest {
 	if slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Slug == slugs.ClusterPartlyDown }) {
 		return []flow.RecheckRequest{{}}
+	}
+	return nil
+}
+
+// producerRecheckMs is how long to wait before looking again for producers on the source of a flow that appears to be left.
+const producerRecheckMs = 5000
+
+// rechecksForProducers requests a second snapshot if a stopped flow appears to be left, and has unreplicated records. One
+// snapshot does not show whether more are arriving.
+func rechecksForProducers(model *flow.Model) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		if residence.DepartureOf(f).MaySourceBeInUse() && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
+			return []flow.RecheckRequest{{AfterMs: producerRecheckMs}}
+		}
 	}
 	return nil
 }

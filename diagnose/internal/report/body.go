@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/causes"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -34,7 +34,7 @@ func bodyOf(d *causes.Diagnosis, findings []finding.Finding) *body {
 		NotChecked:   append(append([]finding.NotChecked{}, d.NotChecked...), unreadCommits(d.Model)...),
 		PastedInputs: describePastedInputs(d.Model),
 	}
-	_, topics, _ := selection.Patterns(d.Model)
+	_, topics, _ := flow.SelectedPatterns(d.Model)
 	for _, f := range d.Flows {
 		info := flowInfo(f.Flow)
 		if why := unjudgedOffsets(f, b.Groups); why != finding.OffsetsAreJudged {

@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -94,11 +93,11 @@ func groupsWithUnjudgedTopics(f *flow.Flow, rows []causes.Row) (lists []finding.
 	}
 	lacking = slices.DeleteFunc(lacking, func(group string) bool { return isJudged[group] })
 	withLeftovers = slices.DeleteFunc(withLeftovers, func(group string) bool { return isUndated[group] })
-	lists = selection.AppendSkipped(lists, f, undated, finding.SkippedGroups{
+	lists = flow.AppendSkipped(lists, f, undated, finding.SkippedGroups{
 		Reason: "offsets of unknown age in unsubscribed topics are missing on " + f.Target + "; if a stopped service needs them, use --topic",
 	})
-	lists = selection.AppendSkipped(lists, f, withLeftovers,
+	lists = flow.AppendSkipped(lists, f, withLeftovers,
 		finding.SkippedGroups{Reason: "only leftover offsets, in unsubscribed topics"})
-	return selection.AppendSkipped(lists, f, lacking,
+	return flow.AppendSkipped(lists, f, lacking,
 		finding.SkippedGroups{Reason: "all their topics are excluded", Filter: finding.TopicFilter, IsDetail: true})
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -75,15 +76,11 @@ func hasReplicationJustBegun(row flow.GroupPartition) bool {
 	return !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() || !hasTargetRecords(before)
 }
 
-// MaxSyncsInFlight is the number of offset syncs that a source task can have in flight. Further syncs wait for the
-// next offset commit (KAFKA-12558, 3.4.1).
-const MaxSyncsInFlight = 10
-
 var firstSyncsCache flow.Cache[bool]
 
 // maySyncBeQueued reports whether the partition's first offset sync may still be in the source task's queue. That is
 // possible even if the task and the records are old, because in an initial replication a task reaches some partitions
-// only after minutes. Once no more records arrive, it sends only MaxSyncsInFlight of its queue at each offset commit.
+// only after minutes. Once no more records arrive, it sends only mm2.MaxSyncsInFlight of its queue at each offset commit.
 func maySyncBeQueued(row flow.GroupPartition) bool {
 	f := row.Flow
 	if before, ok := row.InPreviousSnapshot(); ok && f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() {
@@ -91,7 +88,7 @@ func maySyncBeQueued(row flow.GroupPartition) bool {
 			return true
 		}
 	}
-	commitsToDrain := int64(1 + len(f.ConnectorOffsets.OrZero())/MaxSyncsInFlight)
+	commitsToDrain := int64(1 + len(f.ConnectorOffsets.OrZero())/mm2.MaxSyncsInFlight)
 	stored := f.LastReplicatedOffset(row.Topic, row.Part).OrZero().Time
 	if stored > 0 && f.ConnectorOffsets.Known() && msSince(f, stored) > commitsToDrain*f.OffsetFlushDeadlineMs() {
 		return false

@@ -123,23 +123,10 @@ func (d *Departure) IsSettled() bool {
 	return d.Stop == Retired && d.Move != nil && d.Move.IsConfirmed() && d.Move.HasOwnRecords
 }
 
-func (d *Departure) maySourceBeInUse() bool {
+// MaySourceBeInUse reports whether records on the source leave open that producers still write there.
+func (d *Departure) MaySourceBeInUse() bool {
 	if d.Stop == Retired {
 		return !d.Retirement.Unreplicated.IsZeroCount()
 	}
 	return d.Move != nil && !d.Move.IsOrderly
-}
-
-// producerRecheckMs is how long to wait before looking again for producers on the source of a flow that appears to be left.
-const producerRecheckMs = 5000
-
-// RechecksForProducers requests a second snapshot if a stopped flow appears to be left, and has unreplicated records. One
-// snapshot does not show whether more are arriving.
-func RechecksForProducers(model *flow.Model) []flow.RecheckRequest {
-	for _, f := range model.Flows {
-		if DepartureOf(f).maySourceBeInUse() && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
-			return []flow.RecheckRequest{{AfterMs: producerRecheckMs}}
-		}
-	}
-	return nil
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var purposeCache flow.Cache[mm2.Purpose]
@@ -109,13 +108,4 @@ func isJudgedForStandby(model *flow.Model, group string) bool {
 	return slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool {
 		return LeadsToStandby(f) && (len(f.PartitionsOfGroup(group)) > 0 || ElsewhereOf(f, group).HasLeft())
 	})
-}
-
-// HasNoCommits reports whether a complete list of the source's groups shows no committed offset in any topic.
-func HasNoCommits(f *flow.Flow) bool {
-	mayHaveCommitted := func(g snapshot.Group) bool {
-		return g.UsesConsumerProtocol() && (g.Offsets.Unknown() || len(g.Offsets.OrZero()) > 0)
-	}
-	isComplete := f.Src.Groups().Known() && f.Src.GroupsComplete.OrZero() && !f.Model.IsFromPaste()
-	return isComplete && !slices.ContainsFunc(f.Src.Groups().OrZero(), mayHaveCommitted)
 }

@@ -3,10 +3,8 @@ package residence
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -108,15 +106,4 @@ func opposesFlowWithCheckpoints(f *flow.Flow) tristate.Value {
 func isSwitchedOff(f *flow.Flow, connector, key string) bool {
 	isOn, setting, known := f.BoolSetting(connector, key)
 	return known && !isOn && !setting.Default
-}
-
-// UnconsumedRecordsBeforeStart counts the records that the group has yet to consume, that the flow started after, and
-// that the target lacks. If there is only a reason and no count, the target may lack some.
-func UnconsumedRecordsBeforeStart(row flow.GroupPartition) (missing *finding.CountRange, why string) {
-	sourceOffset := row.SourceOffset().ValueOr(-1)
-	if sourceOffset < 0 || Of(row.Flow, row.Group).Home == OnTarget {
-		return nil, ""
-	}
-	passed := offsetbounds.RecordsPassedOver(row, offsetbounds.Of(row, sourceOffset))
-	return passed.Missing, passed.Why
 }

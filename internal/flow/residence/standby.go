@@ -62,19 +62,6 @@ func HasUnclearHome(f *flow.Flow, group string) bool {
 	return isStopped && hasRunOnBoth && len(f.PartitionsOfGroup(group)) > 0 && readsTopicOfTarget(f, group)
 }
 
-// SyncedTowardsHome takes a group that lives on the target. It returns a partition that the group may read there, and for
-// which the flow has a checkpoint that group offset sync would commit.
-func SyncedTowardsHome(f *flow.Flow, group string) (flow.GroupPartition, bool) {
-	subscriptions := flow.LookupGroup(f.Dst, group).OrZero().Subscriptions
-	for _, row := range f.SourceRowsOf(group) {
-		mayBeRead := len(subscriptions) == 0 || slices.Contains(subscriptions, row.TargetTopicName)
-		if mayBeRead && row.Checkpoint().Known() && row.KnownToPassCheckpointFilters() {
-			return row, true
-		}
-	}
-	return flow.GroupPartition{}, false
-}
-
 // GroupsWithoutStandby returns the selected groups of the source that read a topic which was replicated once, and is
 // excluded now. A failback under IdentityReplicationPolicy ends so.
 func GroupsWithoutStandby(f *flow.Flow) (ids []string) {

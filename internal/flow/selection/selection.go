@@ -10,19 +10,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
-
-// Patterns returns the snapshot's --group and --topic patterns, and a note for each that is not valid.
-func Patterns(model *flow.Model) (groups, topics []flow.NamePattern, invalid []finding.NotChecked) {
-	groups, invalidGroups := flow.CompilePatterns(model.Snap.Scope.Groups)
-	topics, invalidTopics := flow.CompilePatterns(model.Snap.Scope.Topics)
-	return groups, topics, append(invalidGroups, invalidTopics...)
-}
 
 // Apply selects the group partitions of every flow by the snapshot's --group and --topic patterns.
 func Apply(model *flow.Model) {
-	groups, topics, _ := Patterns(model)
+	groups, topics, _ := flow.SelectedPatterns(model)
 	for _, f := range model.AllFlows {
 		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
 		f.GroupPatterns = groups
@@ -103,7 +95,7 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	isOppositeSelected := opposite != nil && opposite.IsSelected()
 	isWorkerNamed := slices.ContainsFunc(workers, func(id string) bool { return isSpelledOut[id] })
 	add := func(ids []string, entry finding.SkippedGroups) {
-		f.SkippedGroups = AppendSkipped(f.SkippedGroups, f, ids, entry)
+		f.SkippedGroups = flow.AppendSkipped(f.SkippedGroups, f, ids, entry)
 	}
 	add(excluded, finding.SkippedGroups{Reason: "excluded by the default groups.exclude", Filter: finding.DefaultGroupFilter})
 	add(filtered, finding.SkippedGroups{Reason: "excluded by groups or groups.exclude", Filter: finding.GroupFilter})
@@ -128,15 +120,6 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 func isEndedConsoleConsumer(f *flow.Flow, g *snapshot.Group) bool {
 	hasNoOffsets := !g.Offsets.Unknown() && len(g.Offsets.OrZero()) == 0
 	return kafka.IsConsoleConsumer(g.ID) && hasNoOffsets && !f.Src.GroupHasMembers(g.ID)
-}
-
-// AppendSkipped completes the entry with the flow and the groups, and appends it unless there are none.
-func AppendSkipped(list []finding.SkippedGroups, f *flow.Flow, ids []string, entry finding.SkippedGroups) []finding.SkippedGroups {
-	if ids = sorted.Set(ids); len(ids) == 0 {
-		return list
-	}
-	entry.Flow, entry.Count, entry.Examples = f.Name(), len(ids), ids[:min(len(ids), 10)]
-	return append(list, entry)
 }
 
 // selectOffsetsOf adds a group's offsets in the selected topics, and reports which kinds of topics it has omitted. A group

@@ -27,7 +27,7 @@ func DeselectGroupsOfThirdClusters(model *flow.Model) {
 		}
 		f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isElsewhere)
 		f.ForgetGroupPartitions()
-		f.SkippedGroups = AppendSkipped(f.SkippedGroups, f, ids, groupsOfOtherClusters(f))
+		f.SkippedGroups = flow.AppendSkipped(f.SkippedGroups, f, ids, groupsOfOtherClusters(f))
 	}
 }
 
@@ -83,7 +83,7 @@ func deselectHandedOver(model *flow.Model) {
 		})
 		f.GroupPartitions = kept
 		f.ForgetGroupPartitions()
-		f.SkippedGroups = AppendSkipped(f.SkippedGroups, f, ids, finding.SkippedGroups{
+		f.SkippedGroups = flow.AppendSkipped(f.SkippedGroups, f, ids, finding.SkippedGroups{
 			Reason:   "their offsets in topics that other flows take to " + f.Target + ", and that are checked there",
 			IsDetail: true,
 		})

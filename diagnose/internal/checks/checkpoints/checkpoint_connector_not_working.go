@@ -122,7 +122,7 @@ func connectorFinding(f *flow.Flow, slug finding.Slug) *finding.Finding {
 	if slug == slugs.CheckpointConnectorMissing {
 		fd.Title = "The flow has no checkpoint connector"
 	}
-	if isSwitchedOff := slug == slugs.CheckpointConnectorMissing || slug == slugs.CheckpointsDisabled; isSwitchedOff && residence.HasNoCommits(f) {
+	if isSwitchedOff := slug == slugs.CheckpointConnectorMissing || slug == slugs.CheckpointsDisabled; isSwitchedOff && f.HasNoCommits() {
 		fd.Severity = finding.Warning
 		fd.Consequence = "No group has committed an offset on " + f.Source + " yet. One that does will get none on " + f.Target + "."
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -74,7 +73,7 @@ func replicatedRowsOf(f *flow.Flow, g *snapshot.Group) []flow.GroupPartition {
 	for _, position := range g.SharePositions.OrZero() {
 		rows = append(rows, f.ResolveGroupPartition(g.ID, position.Topic, position.Partition))
 	}
-	_, topics, _ := selection.Patterns(f.Model)
+	_, topics, _ := flow.SelectedPatterns(f.Model)
 	return slices.DeleteFunc(rows, func(row flow.GroupPartition) bool {
 		isSelected := len(topics) == 0 || flow.AnyMatch(topics, row.Topic)
 		return !isSelected || !f.IsReplicatedTopic(row.Topic) || kafka.IsRepartitionTopic(row.Topic, g.ID)

@@ -6,7 +6,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -19,7 +18,7 @@ var syncDisabledWithoutGroups = check.Check{
 // findDefaultWithoutGroups reports group offset sync that is left at its default (KIP-545) while no group has committed. It
 // harms nobody yet, and shows no purpose either: the first group would get no offset.
 func findDefaultWithoutGroups(f *flow.Flow) check.Problem {
-	if !isSyncLeftAtDefault(f) || !residence.HasNoCommits(f) {
+	if !isSyncLeftAtDefault(f) || !f.HasNoCommits() {
 		return nil
 	}
 	return defaultWithoutGroups{f}

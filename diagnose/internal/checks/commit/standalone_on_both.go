@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -73,14 +73,14 @@ func isRunningOnSource(row flow.GroupPartition, onTarget *snapshot.CommitSeries)
 
 // isWithinPause reports whether a job that commits at the pace of the series may still run, if it last committed at the given time.
 func isWithinPause(f *flow.Flow, series *snapshot.CommitSeries, at int64) bool {
-	return f.Model.SnapshotStartMs-at <= max(links.MaxTransientStateMs, series.IntervalMs()*3/2)
+	return f.Model.SnapshotStartMs-at <= max(activity.MaxTransientStateMs, series.IntervalMs()*3/2)
 }
 
 // hasFreshCommitWithoutMembers reports whether a group that has never had members has just been committed on the target,
 // and neither MirrorMaker 2 nor mm2doctor is known to have done that.
 func hasFreshCommitWithoutMembers(row flow.GroupPartition) bool {
 	f, commit := row.Flow, row.TargetCommit().OrZero()
-	isFresh := commit.Time > 0 && f.Model.SnapshotStartMs-commit.Time <= links.MaxTransientStateMs
+	isFresh := commit.Time > 0 && f.Model.SnapshotStartMs-commit.Time <= activity.MaxTransientStateMs
 	if !isFresh || f.Src.GroupHasRun(row.Group) || f.Dst.GroupHasRun(row.Group) || !row.KnownToPassCheckpointFilters() {
 		return false
 	}

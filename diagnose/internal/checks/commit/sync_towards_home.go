@@ -26,7 +26,7 @@ func findSyncTowardsHome(f *flow.Flow) check.Problem {
 	}
 	var rows []flow.GroupPartition
 	for _, group := range slices.Concat(f.GroupsOfTarget, f.GroupsOfBoth) {
-		row, hasCheckpoint := residence.SyncedTowardsHome(f, group)
+		row, hasCheckpoint := syncedTowardsHome(f, group)
 		if hasCheckpoint && (f.IsGroupOffsetSyncOn() == tristate.Yes || residence.TargetAuthor(row).Is(committer.MirrorMaker)) {
 			rows = append(rows, row)
 		}
@@ -61,4 +61,17 @@ func (p syncTowardsHome) Finding() *finding.Finding {
 func (p syncTowardsHome) Fixes(m check.MergedFinding) []repair.Fix {
 	text := "Sync group offsets only away from a group's home. Add these groups to groups.exclude of " + m.Flow.Name()
 	return []repair.Fix{excludeGroupsFix(m.Flow, p.rows, text)}
+}
+
+// syncedTowardsHome takes a group that lives on the target. It returns a partition that the group may read there, and for
+// which the flow has a checkpoint that group offset sync would commit.
+func syncedTowardsHome(f *flow.Flow, group string) (flow.GroupPartition, bool) {
+	subscriptions := flow.LookupGroup(f.Dst, group).OrZero().Subscriptions
+	for _, row := range f.SourceRowsOf(group) {
+		mayBeRead := len(subscriptions) == 0 || slices.Contains(subscriptions, row.TargetTopicName)
+		if mayBeRead && row.Checkpoint().Known() && row.KnownToPassCheckpointFilters() {
+			return row, true
+		}
+	}
+	return flow.GroupPartition{}, false
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -50,7 +50,7 @@ func mayBeStarting(f *flow.Flow) bool {
 	isOfOtherFlow := func(t snapshot.Topic) bool {
 		return strings.Contains(t.Name, "checkpoints") && f.IsKafkaOrMM2InternalTopic(t.Name)
 	}
-	return !links.SnapshotsRuleOutTransientState(f) && !slices.ContainsFunc(f.Dst.Topics.OrZero(), isOfOtherFlow)
+	return !activity.SnapshotsRuleOutTransientState(f) && !slices.ContainsFunc(f.Dst.Topics.OrZero(), isOfOtherFlow)
 }
 
 // swappedClusters is a flow whose configuration has the bootstrap servers of source and target the wrong way round. The

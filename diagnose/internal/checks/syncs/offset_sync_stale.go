@@ -62,7 +62,7 @@ func (p overdueSync) Finding() *finding.Finding {
 		return fd
 	}
 	fd.Cause += ", and also each time the source connector stores its offsets"
-	if n := len(f.Syncs.OrZero().Partitions); n > links.MaxSyncsInFlight {
+	if n := len(f.Syncs.OrZero().Partitions); n > mm2.MaxSyncsInFlight {
 		fd.Severity = finding.Info
 		fd.Cause += fmt.Sprintf(". With %s partitions, an offset sync may be several offset flushes late, because "+
 			"only ten are sent at a time", finding.FormatCount(n))

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -55,11 +55,11 @@ func clusterWithoutCoordinator(f *flow.Flow, group string) (*flow.Cluster, *snap
 // broker restart takes.
 func isCoordinatorOutageLasting(f *flow.Flow, group string) bool {
 	for _, s := range f.LogMessages(mm2.LineOffsetFetchFailed) {
-		if s.Group == group && s.LastSeen-s.FirstSeen >= links.MaxTransientStateMs && !clues.IsLogMessageStale(f, s) {
+		if s.Group == group && s.LastSeen-s.FirstSeen >= activity.MaxTransientStateMs && !clues.IsLogMessageStale(f, s) {
 			return true
 		}
 	}
-	if !links.SnapshotsRuleOutTransientState(f) {
+	if !activity.SnapshotsRuleOutTransientState(f) {
 		return false
 	}
 	_, before := clusterWithoutCoordinator(f.InPreviousSnapshot(), group)
