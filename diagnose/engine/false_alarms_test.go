@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -70,7 +70,7 @@ func TestFlowWithoutCheckpointConnectorIsJudgedOnItsOwnTopics(t *testing.T) {
 	back := &s.Flows[1]
 	flows.EditFact(&back.RunningConfig, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Source, mm2.KeyTopics, "orders") })
 	f := flow.NewModel(s).Flows[1]
-	selection.SelectGroupPartitions(f, nil, nil)
+	standing.SelectGroups(f.Model)
 	isExcluded := map[string]bool{}
 	for _, row := range f.GroupPartitions {
 		isExcluded[row.Topic] = outcome.Predict(row).Outcome == finding.OutcomeExcluded

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -38,9 +38,9 @@ func modelWithoutLeftoverMembers(s *snapshot.Snapshot, o Options) (*flow.Model, 
 		})
 	}
 	if len(notes) > 0 {
-		model = flow.NewModel(s)
-		model.DisregardsMembers = true
-		model = withOptions(model, o)
+		withoutMembers := o.scope()
+		withoutMembers.DisregardsMembers = true
+		model = newModelFor(s, o, withoutMembers)
 	}
 	return model, notes
 }
@@ -74,23 +74,26 @@ func withEmptyState(listed snapshot.Fact[[]snapshot.Group], ids []string) snapsh
 }
 
 // newModel returns the model of a snapshot, with the groups selected that the run is about.
-func newModel(s *snapshot.Snapshot, o Options) *flow.Model { return withOptions(flow.NewModel(s), o) }
+func newModel(s *snapshot.Snapshot, o Options) *flow.Model { return newModelFor(s, o, o.scope()) }
 
-// withOptions also selects the groups. The options must be set before anything asks for a flow's purpose.
-func withOptions(model *flow.Model, o Options) *flow.Model {
+func (o Options) scope() standing.Scope {
+	return standing.Scope{IsForMove: o.IsForMove, IsWholeDiagnosis: o.OnlyCodes == nil}
+}
+
+// newModelFor sets the options before anything asks for a flow's purpose, which depends on them.
+func newModelFor(s *snapshot.Snapshot, o Options, scope standing.Scope) *flow.Model {
+	model := flow.NewModel(s)
 	model.StateFile, model.LagHistory, model.IgnoreReason = o.StateFile, o.LagHistory, o.ignoreReason
 	model.SavedFlows = o.SavedFlows
-	model.IsForMove, model.IsWholeDiagnosis = o.IsForMove, o.OnlyCodes == nil
 	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one
-	residence.MarkSharedGroups(model)
-	selection.Apply(model)
+	standing.Prepare(model, scope)
 	return model
 }
 
-// applyPurposes deselects the groups that no flow is meant to serve, unless the operator expects them.
-func applyPurposes(model *flow.Model, want lint.Expectations) {
+// narrow deselects the groups that no flow is meant to serve, unless the operator expects them.
+func narrow(model *flow.Model, want lint.Expectations) {
 	expected, _ := flow.CompilePatterns(want.Groups) // the settings file has refused an invalid one
-	residence.ApplyPurposes(model, func(f *flow.Flow, group string) bool {
+	standing.Narrow(model, func(f *flow.Flow, group string) bool {
 		return flow.AnyMatch(expected, group) && want.Along(f.Source, f.Moves).AppliesToGroup(group)
 	})
 }

@@ -14,14 +14,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 func recordsIn(s *snapshot.Snapshot) finding.RecordArrival {
 	model := flow.NewModel(s)
-	selection.Apply(model)
+	standing.SelectGroups(model)
 	return outcome.RecordsOf(model.Flows[0], nil)
 }
 

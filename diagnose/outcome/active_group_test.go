@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -22,7 +22,7 @@ func TestMembersWithoutACommitLeaveTheGroupWithoutAnOffset(t *testing.T) {
 			g.State, g.Offsets = snapshot.KnownFact(kafka.StateStable), snapshot.KnownFact([]snapshot.CommittedOffset{})
 		})
 		model := flow.NewModel(s.Snapshot)
-		selection.Apply(model)
+		standing.SelectGroups(model)
 		got := outcome.Predict(model.Flows[0].GroupPartitions[0])
 		if got.Outcome != finding.OutcomeNoOffset || got.SkippedIfLatest == nil || *got.SkippedIfLatest.Max != 20 {
 			t.Errorf("%s on a: got %s, and %v skipped with latest", onSource, got.Outcome, got.SkippedIfLatest)
@@ -38,7 +38,7 @@ func TestMembersWithoutACommitDoNotResumeInAnUnreadPartition(t *testing.T) {
 	})
 	s.Log(1, func(p *snapshot.Partition) { p.End = snapshot.UnknownFact[int64](snapshot.Undetermined("not read")) })
 	model := flow.NewModel(s.Snapshot)
-	selection.Apply(model)
+	standing.SelectGroups(model)
 	if got := outcome.Predict(model.Flows[0].GroupPartitions[0]); got.Outcome != finding.OutcomeUnknown {
 		t.Errorf("got %s", got.Outcome)
 	}
@@ -55,7 +55,7 @@ func TestMembersWithoutACommitHaveNoOffsetWhateverTheCheckpoints(t *testing.T) {
 		})
 		s.Flows[0].CheckpointSummary = checkpoints
 		model := flow.NewModel(s.Snapshot)
-		selection.Apply(model)
+		standing.SelectGroups(model)
 		if got := outcome.Predict(model.Flows[0].GroupPartitions[0]); got.Outcome != finding.OutcomeNoOffset {
 			t.Errorf("%s: got %s", name, got.Outcome)
 		}

@@ -10,13 +10,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 func decideAll(t *testing.T, file string) (decisions []outcome.Decision) {
 	t.Helper()
 	model := flow.NewModel(flows.ReadSnapshot(t, file))
-	selection.Apply(model)
+	standing.SelectGroups(model)
 	for _, f := range model.Flows {
 		for _, row := range f.GroupPartitions {
 			decisions = append(decisions, outcome.Decide(row))

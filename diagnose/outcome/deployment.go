@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -146,7 +147,7 @@ func isWorse(a, b *finding.GroupOutcome) bool {
 }
 
 func outcomesWithoutStandby(model *flow.Model) (groups []finding.GroupOutcome) {
-	if !model.IsWholeDiagnosis || model.IsForMove {
+	if !standing.ScopeOf(model).IsWholeDiagnosis || standing.ScopeOf(model).IsForMove {
 		return nil
 	}
 	for _, f := range model.Flows {

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -36,7 +37,7 @@ func LeftoverOf(row flow.GroupPartition) Leftover {
 
 func findLeftover(row flow.GroupPartition) Leftover {
 	f := row.Flow
-	if row.Part < 0 || f.Model.IsForMove || f.Model.IsFromPaste() {
+	if row.Part < 0 || standing.ScopeOf(f.Model).IsForMove || f.Model.IsFromPaste() {
 		return NoLeftover
 	}
 	kind := NoLeftover

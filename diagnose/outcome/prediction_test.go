@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/snapshots"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // TestFailoverPredictionMatchesCaptures: in every captured phase of every version, the true counts are within the predicted ranges, and no
@@ -22,7 +22,7 @@ func TestFailoverPredictionMatchesCaptures(t *testing.T) {
 			truth := flows.TruthOf(t, c, p.Phase)
 			for _, o := range []snapshots.Options{flows.WithVersionAndWorker, flows.WithoutVersionOrWorker} {
 				for _, f := range flow.NewModel(flows.SnapshotAt(t, c, p.Phase, o)).Flows {
-					selection.SelectGroupPartitions(f, nil, nil)
+					standing.SelectGroups(f.Model)
 					for _, row := range f.GroupPartitions {
 						a, ok := truth[flows.SubjectKey{Group: row.Group, Topic: row.Topic, Part: row.Part}]
 						if u, known := row.SourceOffset().Get(); !ok || row.Part < 0 || !row.SourceOffset().Known() || known != 0 && u != a.SourceOffset {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -176,7 +177,7 @@ func MayHaveReadOnTarget(row flow.GroupPartition, obstacle *offsetbounds.Obstacl
 	}
 	f := row.Flow
 	isRunRecorded := f.Drills.On(f.Target, row.Group) != nil || f.Moves.HasReturned(row.Group)
-	return row.HasRunOnTarget() && !isRunRecorded && !f.Model.IsForMove
+	return row.HasRunOnTarget() && !isRunRecorded && !standing.ScopeOf(f.Model).IsForMove
 }
 
 // isAboveEndedEpoch reports whether a target offset is safe only if the group's client commits a stale leader epoch.
@@ -296,5 +297,5 @@ func isLeftUncommitted(row flow.GroupPartition, targetOffset int64) bool {
 // for the diagnosis before a move, whose plan deals with such an offset and which every error would hold up.
 func SkipsAtHome(row flow.GroupPartition) bool {
 	f := row.Flow
-	return Predict(row).Outcome == finding.OutcomeSkipsRecords && residence.Of(f, row.Group).IsSurelyOnSource() && !f.Model.IsForMove
+	return Predict(row).Outcome == finding.OutcomeSkipsRecords && residence.Of(f, row.Group).IsSurelyOnSource() && !standing.ScopeOf(f.Model).IsForMove
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -172,7 +173,7 @@ func logOf(p snapshot.Partition) *proof.Range {
 func isJudgedAsStandby(row flow.GroupPartition) bool {
 	f, filter := row.Flow, row.GroupFilterDecision()
 	isExcluded := filter.Known && !filter.Passes || residence.IsTopicExcludedOnPurpose(row)
-	if isExcluded || f.Model.IsForMove || syncsNoOffsets(f) || row.TargetGroup().Unknown() {
+	if isExcluded || standing.ScopeOf(f.Model).IsForMove || syncsNoOffsets(f) || row.TargetGroup().Unknown() {
 		return false
 	}
 	r := residence.Of(f, row.Group)

@@ -14,11 +14,16 @@ func (k *lazy[T]) get(answer func() T) *T {
 	return &k.value
 }
 
-// Cache identifies a result of type T that is computed once for each flow, group, partition or group partition. Declare one
+// Cache identifies a result of type T that is computed once for each model, flow, group, partition or group partition. Declare one
 // package-level variable for each result. The results are stored in the Model, so different models can use the variable
 // at the same time.
 type Cache[T any] struct {
 	_ byte // the variable's address is the key, and variables of size zero may share an address
+}
+
+// PerModel returns compute(model), which it calls only once.
+func (c *Cache[T]) PerModel(model *Model, compute func(*Model) T) T {
+	return *c.entryIn(&model.cache).get(func() T { return compute(model) })
 }
 
 // PerFlow returns compute(f), which it calls only once for the flow.

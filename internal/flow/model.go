@@ -37,17 +37,11 @@ type Model struct {
 	ExpectedTopics []NamePattern
 	// IgnoreReason returns why the operator accepts a kind of finding for a subject of a flow, or "". It may be nil.
 	IgnoreReason func(slug finding.Slug, flow string, subject finding.Subject) string
-	// IsForMove is set if the diagnosis precedes a move. A move sets every offset of its groups, leftovers too, and
-	// waits for MirrorMaker 2 by its own rules.
-	IsForMove bool
-	// IsWholeDiagnosis is set if all checks run, and not only those that another command has asked for.
-	IsWholeDiagnosis bool
-	// DisregardsMembers is set if groups are taken for empty, because their members may have died with their cluster.
-	DisregardsMembers bool
 
 	coverage collected.Coverage
 	graph    *topology.Graph[*Flow] // of AllFlows
-	nodes    map[string]string      // the name in graph, by alias
+	cache    []cacheEntry
+	nodes    map[string]string // the name in graph, by alias
 }
 
 // Flow is one source-to-target replication flow of a snapshot, with indexes and cached results.
@@ -77,7 +71,7 @@ type Flow struct {
 	generations        PossibleReleases
 	earlier            *Flow
 	whole              *Flow               // set in the flows of PerConnector
-	GroupPartitions    []GroupPartition    // the groups and partitions to diagnose; set by selection.SelectGroupPartitions
+	GroupPartitions    []GroupPartition    // the groups and partitions to diagnose; set by package standing
 	ReturnedPartitions []ReturnedPartition // their offsets in topics that came from the target
 	GroupsOfTarget     []string            // selected groups that are not diagnosed here, because they live on the target
 	GroupsOfBoth       []string            // likewise, because they run on both clusters by design

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -35,7 +35,7 @@ func AddContentSamples(ctx context.Context, s *session.Session, snap *snapshot.S
 		logs[c.Alias] = &fetch.LogReader{Client: c.Client}
 	}
 	model := flow.NewModel(snap)
-	selection.Apply(model) // the diagnosis reports a pattern that is not valid
+	standing.SelectGroups(model) // the diagnosis reports a pattern that is not valid
 	for i, f := range model.Flows {
 		rows := partitionsToSample(f)
 		samples := make([]snapshot.ContentSample, len(rows))

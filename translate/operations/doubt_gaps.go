@@ -7,7 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -19,7 +19,7 @@ import (
 func (r *DoubtReader) CountGaps(ctx context.Context, s *session.Session, snap *snapshot.Snapshot) {
 	r.budget.renewHourly(snap.TakenAt)
 	model := flow.NewModel(snap)
-	selection.Apply(model) // the diagnosis reports a pattern that is not valid
+	standing.SelectGroups(model) // the diagnosis reports a pattern that is not valid
 	rows := replicatedPartitions(model)
 	byFlow := make([][]*gappedPartition, len(model.Flows))
 	for i, f := range model.Flows {

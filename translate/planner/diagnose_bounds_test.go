@@ -7,7 +7,7 @@ import (
 
 	flowmodel "github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -28,7 +28,7 @@ func TestDiagnoseAndTranslateShareTheSyncBound(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, f := range flowmodel.NewModel(snap).Flows {
-			selection.SelectGroupPartitions(f, nil, nil)
+			standing.SelectGroups(f.Model)
 			for _, row := range f.GroupPartitions {
 				offset := row.SourceOffset().ValueOr(-1)
 				if row.Part < 0 || offset < 0 {

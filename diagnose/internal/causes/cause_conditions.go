@@ -18,6 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -62,7 +63,7 @@ func mayEndWithSourceFix(_, effect *candidate) bool {
 // sync, so ending a stop does nothing for an idle partition. An effect that does no harm needs no fix of its own.
 func mayGetSyncOnceReplicating(cause, effect *candidate) bool {
 	row := effect.subject.Row
-	if !row.IsSet() || row.Flow.Model.IsForMove { // a move keeps the obstacle that operators accept by its ID
+	if !row.IsSet() || standing.ScopeOf(row.Flow.Model).IsForMove { // a move keeps the obstacle that operators accept by its ID
 		return true
 	}
 	return isEffectOnlyInfo(cause, effect) || !activity.Progress(row).Waiting.IsZeroCount()
@@ -231,7 +232,7 @@ func onlyAppearsRecreated(cause, effect *candidate) bool {
 }
 
 func hasForgottenCheckpoint(row flow.GroupPartition) bool {
-	return links.IsCheckpointForgotten(row) && !row.Flow.Model.IsForMove // a move keeps the obstacle that operators accept by its ID
+	return links.IsCheckpointForgotten(row) && !standing.ScopeOf(row.Flow.Model).IsForMove // a move keeps the obstacle that operators accept by its ID
 }
 
 func lacksCheckpoint(row flow.GroupPartition) bool { return !row.Checkpoint().Known() }

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/detect"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // Overrides are the user's choices about findings. Either function may be nil.
@@ -44,7 +45,7 @@ type explainer struct {
 // Explain adds to what the checks have found the evidence of the log, the walk and the configuration, and links each problem
 // to its cause.
 func Explain(model *flow.Model, detected detect.Results, o Overrides) *Problems {
-	e := &explainer{Problems{model: model, overrides: o, isWhole: model.IsWholeDiagnosis}, detected.Skips}
+	e := &explainer{Problems{model: model, overrides: o, isWhole: standing.ScopeOf(model).IsWholeDiagnosis}, detected.Skips}
 	e.notChecked.Entries = slices.Clone(detected.NotChecked)
 	for _, found := range detected.Found {
 		found.Finding = new(*found.Finding) // a cause takes on the severity of its effects

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -75,7 +76,7 @@ func (p *Problems) stopOfSelectedGroups(f *flow.Flow, rows []Row) (stop Stop) {
 		return stop
 	}
 	stop.Suspected = suspectStop(f, rows)
-	if f.Model.IsForMove || !p.isWhole { // a move sets the offsets itself
+	if standing.ScopeOf(f.Model).IsForMove || !p.isWhole { // a move sets the offsets itself
 		return stop
 	}
 	if stop.cause = p.knownStop(f); stop.cause != nil || links.HasIdleJob(f) {

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // addFixes gives a finding the fixes of its winning explanation, or else those of its check. all has the findings of
@@ -55,7 +56,7 @@ func (r *reported) winningFixes(all []*reported) []repair.Fix {
 // jointFix returns the fix that r shares with the other causes of a diagnosis whose fixes change the same file or connector.
 // Another command prints only some of the findings.
 func (p *Problems) jointFix(r *reported, all []*reported) (finding.Fix, bool) {
-	if !p.isWhole || p.model.IsForMove || !r.mayShareFix() {
+	if !p.isWhole || standing.ScopeOf(p.model).IsForMove || !r.mayShareFix() {
 		return finding.Fix{}, false
 	}
 	leading := make([]repair.Fix, len(all))

@@ -6,7 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -27,7 +27,7 @@ func TestLoggedErrorOfABusyGroupEnds(t *testing.T) {
 		s.Checkpoint(func(x *snapshot.Checkpoint) { x.Time, x.AheadOfTargetSince = now, now-c.uncommittedMs })
 		message := snapshot.LogMessage{Kind: mm2.LineAclDenied, Group: "billing", Count: 9, LastSeen: now - 8*minute, LogEndTime: now - c.logAgeMs}
 		model := flow.NewModel(s.Snapshot)
-		selection.Apply(model)
+		standing.SelectGroups(model)
 		if got := clues.IsLogMessageStale(model.Flows[0], message); got != c.isStale {
 			t.Errorf("%s: stale is %t", name, got)
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -108,14 +109,14 @@ func (d *detector) checksByFlow(checks []check.Check, indexes []int) map[*flow.F
 		byFlow[f] = slices.DeleteFunc(slices.Clone(indexes), func(i int) bool {
 			c := &checks[i]
 			isOfOtherReleases := c.Generations != 0 && c.Generations&f.PossibleReleases().TranslationGenerations == 0
-			return isOfOtherReleases || d.model.IsWholeDiagnosis && IsAgainstPurpose(c.Code, f)
+			return isOfOtherReleases || standing.ScopeOf(d.model).IsWholeDiagnosis && IsAgainstPurpose(c.Code, f)
 		})
 	}
 	return byFlow
 }
 
 func (d *detector) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.FactKindSet) (_ check.Problem, why *snapshot.UnknownReason, skipped bool) {
-	isPointless := d.model.IsWholeDiagnosis && (isPointlessForLeftover(c, s) || isTooEarlyForFollow(c, s))
+	isPointless := standing.ScopeOf(d.model).IsWholeDiagnosis && (isPointlessForLeftover(c, s) || isTooEarlyForFollow(c, s))
 	if isPointless || c.Applies != nil && !c.Applies(d.model, *s) {
 		return nil, nil, false
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // This file keeps a diagnosis from asking for what a flow is not meant to do.
@@ -25,7 +26,7 @@ func IsAgainstPurpose(code finding.Code, f *flow.Flow) bool {
 		asksForPurpose := code == codes.GroupOffsetSyncDisabled && len(residence.GroupsAwaitingPurpose(f)) > 0
 		return finding.IsAboutGroupOffsets(code) && code != codes.CheckpointConnectorNotWorking && !asksForPurpose
 	}
-	return finding.IsAboutGroupOffsets(code) || finding.IsOnlyForFailover(code) && !f.Model.IsForMove
+	return finding.IsAboutGroupOffsets(code) || finding.IsOnlyForFailover(code) && !standing.ScopeOf(f.Model).IsForMove
 }
 
 // codesOfAwaitedOffsets say that MirrorMaker 2 has not translated or committed an offset, and that it should be made to.

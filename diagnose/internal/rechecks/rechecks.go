@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -39,7 +40,7 @@ func For(d *causes.Diagnosis, r *finding.Report, waits bool) []flow.RecheckReque
 func leftoverMemberRechecks(model *flow.Model) []flow.RecheckRequest {
 	// Waiting for members to expire would not answer which cluster is production, and would delay the report of a crash.
 	isInQuestion := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return residence.DepartureOf(f).IsStopInQuestion() })
-	if isPolling := model.LagHistory != nil; !model.DisregardsMembers || !model.IsWholeDiagnosis || isPolling || isInQuestion {
+	if isPolling := model.LagHistory != nil; !standing.ScopeOf(model).DisregardsMembers || !standing.ScopeOf(model).IsWholeDiagnosis || isPolling || isInQuestion {
 		return nil
 	}
 	return []flow.RecheckRequest{{AfterMs: residence.LeftoverMembersMs}}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -21,7 +22,7 @@ import (
 func unjudgedOffsets(diagnosed causes.Flow, groups []finding.GroupOutcome) finding.UnjudgedReason {
 	f := diagnosed.Flow
 	hasGroup := slices.ContainsFunc(groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
-	if hasGroup || residence.IsRetired(f) || residence.IsForFailback(f) || f.Model.IsForMove || !f.Model.IsWholeDiagnosis {
+	if hasGroup || residence.IsRetired(f) || residence.IsForFailback(f) || standing.ScopeOf(f.Model).IsForMove || !standing.ScopeOf(f.Model).IsWholeDiagnosis {
 		return finding.OffsetsAreJudged
 	}
 	switch p := residence.PurposeOf(f); {

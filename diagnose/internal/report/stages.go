@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -404,7 +405,7 @@ func hasLagWithoutProgress(j *causes.Row) bool {
 	stage, isStop := j.StoppedStage()
 	isLaterStage := isStop && stage >= finding.StageCheckpoints
 	// Before a move, the lag is a doubt all the same, unless the group is already held back for its duplicates.
-	return !isLaterStage || j.Partition.Flow.Model.IsForMove && !outcome.ExceedsDuplicatesLimit(j.Partition)
+	return !isLaterStage || standing.ScopeOf(j.Partition.Flow.Model).IsForMove && !outcome.ExceedsDuplicatesLimit(j.Partition)
 }
 
 // addReturnedToStages makes the commit stage cover the partitions that have none of the earlier stages.

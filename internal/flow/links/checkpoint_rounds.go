@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -30,7 +31,7 @@ func isWritingCheckpoints(f *flow.Flow) bool {
 // runs. Heartbeats come from another connector. A task that is known to run may have been restarted for a new group, and
 // then sleeps for an interval first.
 func hasMissedRound(f *flow.Flow) bool {
-	return !f.Model.IsForMove && !isWritingCheckpoints(f) && !hasRunningCheckpointTask(f) && !AwaitsFirstRound(f)
+	return !scope.Of(f.Model).IsForMove && !isWritingCheckpoints(f) && !hasRunningCheckpointTask(f) && !AwaitsFirstRound(f)
 }
 
 func hasRunningCheckpointTask(f *flow.Flow) bool {
@@ -45,7 +46,7 @@ func mayAwaitNextRound(row flow.GroupPartition) bool {
 	const mostRounds = 10
 	f := row.Flow
 	isRecent := msSince(f, row.CheckpointTime()) <= mostRounds*f.CheckpointRound().Ms()
-	return !f.Model.IsForMove && (isRecent || hasJustPassedSync(row)) && isTaskAtWork(row)
+	return !scope.Of(f.Model).IsForMove && (isRecent || hasJustPassedSync(row)) && isTaskAtWork(row)
 }
 
 // hasJustPassedSync reports whether a running group, at its average pace since its checkpoint, has reached the next offset sync

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -43,7 +44,7 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 	isUndisturbed := isStartKnown && touched.Known() && !wasRemoved
 	isExcused := AwaitsFirstCommit(f) || touched.Known() && !IsCommitDueSince(f, touched.OrZero())
 	switch {
-	case IsLeftToRest(row) && !f.Model.IsForMove: // a move keeps the obstacle that operators accept by its ID
+	case IsLeftToRest(row) && !scope.Of(f.Model).IsForMove: // a move keeps the obstacle that operators accept by its ID
 		return Link{State: Off}
 	case hasStayedUncommitted(row) && !AwaitsFirstCommit(f):
 		return Link{State: Late}

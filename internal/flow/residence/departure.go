@@ -3,6 +3,7 @@ package residence
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -56,7 +57,7 @@ func findDeparture(f *flow.Flow) *Departure {
 		appearsLeft:        move != nil || retirement != nil,
 	}
 	// A command that asks for single checks needs the flow, as a failback needs its return flow. To it, a stop stays a fault.
-	if retirement != nil && f.Model.IsWholeDiagnosis && f.IsSelected() {
+	if retirement != nil && scope.Of(f.Model).IsWholeDiagnosis && f.IsSelected() {
 		d.Stop, d.Retirement = Retired, retirement
 	}
 	return d
@@ -75,7 +76,7 @@ func stopBeside(f *flow.Flow, move *UnrecordedMove) Stop {
 	switch {
 	case move.IsOrderly:
 		return StoppedInOrder
-	case hasOtherCause, isInDoubt, f.Model.IsForMove:
+	case hasOtherCause, isInDoubt, scope.Of(f.Model).IsForMove:
 		return StoppedBesideMove
 	}
 	return StoppedAfterMove
@@ -88,7 +89,7 @@ func hasEndedOffsetSync(f *flow.Flow, move *UnrecordedMove) bool {
 	}
 	// A move that is only inferred counts too: the operator is asked about it before any step that would resume the connector.
 	_, haveAllMoved := allGroupsThatMoved(f)
-	isSwitchedOffForMove := move != nil && status.IsSwitchedOff() && !f.Model.IsForMove
+	isSwitchedOffForMove := move != nil && status.IsSwitchedOff() && !scope.Of(f.Model).IsForMove
 	return isSwitchedOffForMove || haveAllMoved && mm2.PurposeOf(evidenceAtWork(f)).Basis != mm2.ByDeclaration
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
 )
 
 // LeftoverMembersMs is how long a restarted coordinator lists members that died with its cluster. It loads them from
@@ -19,7 +20,7 @@ func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string)
 	var departed []string
 	if HasRecordedFailover(f) {
 		departed = f.Moves.FailedOver
-	} else if move := DepartureOf(f).Move; move != nil && !f.Model.IsForMove && mayHaveHadOutage(f, move) {
+	} else if move := DepartureOf(f).Move; move != nil && !scope.Of(f.Model).IsForMove && mayHaveHadOutage(f, move) {
 		departed = move.Groups
 	}
 	inView := msOfSourceInView(f, readableSince)

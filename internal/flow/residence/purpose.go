@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -67,7 +68,7 @@ func JudgesOffsets(f *flow.Flow) bool {
 	case MayBeForFailback(f):
 		return false
 	case p.IsOptedOutOfOffsets(): // only named groups are left, and a move sets their offsets itself
-		return len(f.Whole().GroupPartitions) > 0 && !f.Model.IsForMove
+		return len(f.Whole().GroupPartitions) > 0 && !scope.Of(f.Model).IsForMove
 	}
 	return true
 }
@@ -86,12 +87,12 @@ func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string
 		switch {
 		case IsRetired(f):
 			f.GroupPartitions, f.ReturnedPartitions = nil, nil
-		case isForRecords && !f.SelectedByFlag.Groups && !model.IsForMove:
+		case isForRecords && !f.SelectedByFlag.Groups && !scope.Of(model).IsForMove:
 			f.JudgeByRecords()
 			isUnexpected := func(row flow.GroupPartition) bool { return !isExpected(f, row.Group) }
 			f.GroupPartitions = slices.DeleteFunc(slices.Clone(f.GroupPartitions), isUnexpected)
 			f.ReturnedPartitions, f.GroupsOfTarget, f.GroupsOfBoth, f.SkippedGroups = nil, nil, nil, nil
-		case isForRecords && !model.IsForMove && model.HasThirdCluster():
+		case isForRecords && !scope.Of(model).IsForMove && model.HasThirdCluster():
 			isProtected := func(row flow.GroupPartition) bool {
 				return isJudgedForStandby(model, row.Group) && !isExpected(f, row.Group)
 			}

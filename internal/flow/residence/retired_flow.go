@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -169,7 +170,7 @@ func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
 // those that have a checkpoint.
 func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
 	// A group that --group leaves out is still listed, with its state. A move judges the flow for its own groups.
-	isPartial := f.SelectedByFlag.Topics || f.Model.IsFromPaste() || f.SelectedByFlag.Groups && f.Model.IsForMove
+	isPartial := f.SelectedByFlag.Topics || f.Model.IsFromPaste() || f.SelectedByFlag.Groups && scope.Of(f.Model).IsForMove
 	if f.Src.ConnectionFailure != nil {
 		for _, c := range f.CheckpointSummary.OrZero().Newest {
 			ids = append(ids, c.Group)

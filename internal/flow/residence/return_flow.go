@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -54,7 +55,7 @@ func isReturnFlow(f *flow.Flow) tristate.Value {
 func isKnownReturnFlow(f *flow.Flow) bool {
 	kind, isDeclared := f.Model.Snap.Scope.Purposes[f.Name()]
 	isKeptAsStandby := isDeclared && kind == mm2.Standby
-	isAskedByMove := f.Model.IsForMove || !f.Model.IsWholeDiagnosis
+	isAskedByMove := scope.Of(f.Model).IsForMove || !scope.Of(f.Model).IsWholeDiagnosis
 	return IsReturnFlow(f) && (isAskedByMove || f.Moves != nil && !isKeptAsStandby)
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -60,7 +61,7 @@ func findUnrecordedMove(f *flow.Flow) *UnrecordedMove {
 		m.InferredGroups = nil
 	}
 	isSwitchedOff := mayBeStoppedOnPurpose(f) && activity.StatusOf(f).IsSwitchedOff()
-	m.IsOrderly = isSwitchedOff && m.HasOwnRecords && m.Unreplicated.IsZeroCount() && !m.IsContradicted && !f.Model.IsForMove
+	m.IsOrderly = isSwitchedOff && m.HasOwnRecords && m.Unreplicated.IsZeroCount() && !m.IsContradicted && !scope.Of(f.Model).IsForMove
 	// After an orderly stop, the groups that have yet to move may go on until they have consumed what the source has.
 	showsUse := func(g snapshot.Group) bool {
 		mayDrain := m.IsOrderly && !sorted.Contains(m.Groups, g.ID)
@@ -79,7 +80,7 @@ func contradictsMove(f *flow.Flow, groups []string) bool {
 		return assignmentOf(f, group) == Assignment{OnSource, Declaration} || f.Src.GroupHasMembers(group)
 	}
 	declared := f.Model.Snap.Scope.Purposes.Of(f.Name())
-	outranksGuess := declared != nil && *declared == mm2.RecordsOnly || f.Model.DisregardsMembers
+	outranksGuess := declared != nil && *declared == mm2.RecordsOnly || scope.Of(f.Model).DisregardsMembers
 	return slices.ContainsFunc(groups, isOnSource) || outranksGuess && len(onlyInferred(f, groups)) > 0
 }
 

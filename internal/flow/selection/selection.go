@@ -18,13 +18,13 @@ func Apply(model *flow.Model) {
 	for _, f := range model.AllFlows {
 		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
 		f.GroupPatterns = groups
-		SelectGroupPartitions(f, groups, topics)
+		selectGroupPartitions(f, groups, topics)
 	}
 }
 
-// SelectGroupPartitions fills f.GroupPartitions with the source groups and partitions that match the --group and --topic patterns. Without patterns it
+// selectGroupPartitions fills f.GroupPartitions with the source groups and partitions that match the --group and --topic patterns. Without patterns it
 // selects all that MirrorMaker 2 could translate. Omitted groups are listed in f.SkippedGroups with the reason.
-func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
+func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	f.Model.ForgetSubjects()
 	gs, st := f.Src.Groups().Get()
 	if st != snapshot.Known {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -17,7 +17,7 @@ func TestBoundsContainExactOffset(t *testing.T) {
 			truth := flows.TruthOf(t, c, p.Phase)
 			model := flow.NewModel(flows.SnapshotAt(t, c, p.Phase, flows.WithVersionAndWorker))
 			for _, f := range model.Flows {
-				selection.SelectGroupPartitions(f, nil, nil)
+				standing.SelectGroups(f.Model)
 				for _, row := range f.GroupPartitions {
 					a, ok := truth[flows.SubjectKey{Group: row.Group, Topic: row.Topic, Part: row.Part}]
 					ps, st := row.SyncSummary().Get()

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -44,7 +45,7 @@ func findUntranslatedOffset(row flow.GroupPartition) check.Problem {
 	}
 	// Before a move, MM2D-303 stays: the plan deals with the offset, and an error would hold the move up.
 	if failover := outcome.Predict(row); failover.Outcome == finding.OutcomeSkipsRecords && failover.Obstacle == nil &&
-		hasOtherEqualOffset(row) && !row.Flow.Model.IsForMove {
+		hasOtherEqualOffset(row) && !standing.ScopeOf(row.Flow.Model).IsForMove {
 		return untranslatedCommit{row, targetOffsetLimit{sourceOffset: offset, atMost: new(offset - failover.Skipped.Min)}}
 	}
 	return nil

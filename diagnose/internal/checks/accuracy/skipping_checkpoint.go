@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -24,7 +25,7 @@ var checkpointSkips = check.Check{
 // failsOverByCheckpoints holds where the operator has accepted that nothing commits the group's offsets on the target. Its
 // consumers then start at the checkpoint, which RemoteClusterUtils.translateOffsets returns (KIP-382).
 func failsOverByCheckpoints(model *flow.Model, s flow.CheckSubject) bool {
-	return s.Flow.IsGroupOffsetSyncOn() == tristate.No && !model.IsForMove &&
+	return s.Flow.IsGroupOffsetSyncOn() == tristate.No && !standing.ScopeOf(model).IsForMove &&
 		s.Flow.Ignores(slugs.GroupOffsetSyncDisabled, s.Group, s.Topic) && flow.MayPassCheckpointFilters(model, s)
 }
 

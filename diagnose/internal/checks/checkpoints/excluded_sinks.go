@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -24,7 +25,7 @@ var excludedSinks = check.Check{
 // findExcludedSinks asks whether the sink connectors of Kafka Connect should fail over. MirrorMaker 2 leaves their groups out by
 // default, and people copy that default without having decided so.
 func findExcludedSinks(f *flow.Flow) check.Problem {
-	if f.SelectedByFlag.Groups || f.Model.IsForMove { // findFilteredGroups reports a named one
+	if f.SelectedByFlag.Groups || standing.ScopeOf(f.Model).IsForMove { // findFilteredGroups reports a named one
 		return nil
 	}
 	var ids []string

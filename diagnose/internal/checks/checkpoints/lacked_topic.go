@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -31,7 +32,7 @@ func findLackedTopic(row flow.GroupPartition) check.Problem {
 	switch {
 	case residence.LacksOnlyCheckpoints(row) && row.SourceOffset().ValueOr(-1) >= 0 && outcome.LeftoverOf(row) == outcome.NoLeftover:
 		return lackedByGroup{row: row, isReplicated: true}
-	case row.Flow.Model.IsForMove, kafka.IsRepartitionTopic(row.Topic, row.Group): // the latter is for MM2D-121
+	case standing.ScopeOf(row.Flow.Model).IsForMove, kafka.IsRepartitionTopic(row.Topic, row.Group): // the latter is for MM2D-121
 	case outcome.LacksTopic(row) && hasTopicThatPasses(row.Flow, row.Group):
 		return lackedByGroup{row: row}
 	}

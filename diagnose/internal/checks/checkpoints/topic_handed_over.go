@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -44,7 +45,7 @@ func (p unjudgedHandover) Finding() *finding.Finding {
 		fd.Kind, fd.Title = "not synced by "+p.Hop.Name(), "{group} {gets|get} no new offsets on {target}"
 		fd.Cause += fmt.Sprintf("%s does not pass on the offsets that %s commits on %s", p.Hop.Name(), row.Group, f.Source)
 		fd.Consequence = fmt.Sprintf("The group's offsets on %s no longer follow its progress.", f.Target)
-	case f.Model.IsForMove:
+	case standing.ScopeOf(f.Model).IsForMove:
 		fd.Kind, fd.Title = "handed over", "The {topic} now {reaches|reach} {target} by other flows"
 		fd.Cause += fmt.Sprintf("A move along %s cannot tell from its offset syncs what has arrived since", f.Name())
 		fd.Consequence = "The groups may miss records, or get many twice."

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -48,7 +49,7 @@ func HasAnsweredType(f *flow.Flow) bool {
 
 // isTypeInScope is false for a group that has stopped, that consumes no replicated topic, or that also runs on the target.
 func isTypeInScope(f *flow.Flow, g *snapshot.Group) bool {
-	if f.Model.IsForMove || !residence.JudgesOffsets(f) {
+	if standing.ScopeOf(f.Model).IsForMove || !residence.JudgesOffsets(f) {
 		return false
 	}
 	rows := replicatedRowsOf(f, g)

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -77,7 +78,7 @@ func willFallBehind(row flow.GroupPartition) bool {
 	}
 	mayHaveMoved := residence.HasMoved(row) || residence.MayHaveMoved(row)
 	hasLeft := residence.HasLeftSource(row) || mayHaveMoved || residence.MayBeLeft(row.Flow)
-	return !row.Flow.Model.IsForMove && !hasLeft && outcome.LeftoverOf(row) == outcome.NoLeftover
+	return !standing.ScopeOf(row.Flow.Model).IsForMove && !hasLeft && outcome.LeftoverOf(row) == outcome.NoLeftover
 }
 
 func predatesGroupOffsetSync(f *flow.Flow) bool {
@@ -120,7 +121,7 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 		fd.Cause += ". The group does not live on " + f.Source
 	case !p.dependsOnSync, mayBeServedByAnother(row):
 		fd.Severity = finding.Warning
-	case f.Model.IsForMove && !p.setting.Default: // the operator has turned it off, and the move sets the offsets itself
+	case standing.ScopeOf(f.Model).IsForMove && !p.setting.Default: // the operator has turned it off, and the move sets the offsets itself
 		fd.Severity = finding.Warning
 	}
 	return fd

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -17,7 +18,7 @@ import (
 
 var standbyLost = check.Check{
 	Code:    codes.GroupWithoutStandby,
-	Applies: func(model *flow.Model, _ flow.CheckSubject) bool { return !model.IsForMove },
+	Applies: func(model *flow.Model, _ flow.CheckSubject) bool { return !standing.ScopeOf(model).IsForMove },
 }.OnFlow(findGroupsWithoutStandby)
 
 // findGroupsWithoutStandby reports the groups that a move has taken out of the flow's reach. MirrorMaker 2 goes on syncing the
@@ -95,7 +96,9 @@ func (p groupsWithoutStandby) Fixes(check.MergedFinding) []repair.Fix {
 var progressNotSynced = check.Check{
 	Code:        codes.GroupWithoutStandby,
 	Granularity: finding.PerGroupPartition,
-	Applies:     func(model *flow.Model, _ flow.CheckSubject) bool { return model.HasThirdCluster() && !model.IsForMove },
+	Applies: func(model *flow.Model, _ flow.CheckSubject) bool {
+		return model.HasThirdCluster() && !standing.ScopeOf(model).IsForMove
+	},
 }.OnRow(findUnsyncedProgress)
 
 // findUnsyncedProgress reports a group whose offset on the standby stays behind in a stream that comes there from its former home.

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -28,7 +29,7 @@ type renamedSource struct {
 // rewind on the target, the other topics may as well come from another region.
 func findEarlierAlias(f *flow.Flow) check.Problem {
 	policy := f.EffectiveReplicationPolicy()
-	if !policy.PrefixesNames() || f.Model.IsForMove {
+	if !policy.PrefixesNames() || standing.ScopeOf(f.Model).IsForMove {
 		return nil
 	}
 	for _, alias := range unknownFeedersOf(f) {

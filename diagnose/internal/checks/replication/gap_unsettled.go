@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -22,7 +23,7 @@ var gapUnsettled = check.Check{
 	Code:        codes.RecordsDropped,
 	Granularity: finding.PerPartition,
 	Applies: func(model *flow.Model, s flow.CheckSubject) bool {
-		return !model.IsForMove && flow.MayBeReplicatedPartition(model, s) // the plan of a move counts the records itself
+		return !standing.ScopeOf(model).IsForMove && flow.MayBeReplicatedPartition(model, s) // the plan of a move counts the records itself
 	},
 }.OnRow(findUnsettledGap)
 

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -22,7 +23,7 @@ var targetRecreated = check.Check{
 // isJudgedWithoutGroups takes the partitions of a flow for records that no group stands for. In a standby, a recreated topic
 // is judged by what it does to the groups.
 func isJudgedWithoutGroups(model *flow.Model, s flow.CheckSubject) bool {
-	isForRecords := residence.PurposeOf(s.Flow).IsOptedOutOfOffsets() && !model.IsForMove
+	isForRecords := residence.PurposeOf(s.Flow).IsOptedOutOfOffsets() && !standing.ScopeOf(model).IsForMove
 	return isForRecords && isJudgedForGaps(model, s) && len(s.Flow.GroupsOnPartition(s.Topic, s.Row.Part)) == 0
 }
 

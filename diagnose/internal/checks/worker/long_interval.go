@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -71,7 +72,7 @@ func awaitsDiscovery(row flow.GroupPartition) bool {
 // needsCheckpoints includes a group that has nothing outstanding, since it may consume again. A move sets the offsets itself.
 func needsCheckpoints(row flow.GroupPartition) bool {
 	f := row.Flow
-	isMeantToRun := residence.JudgesOffsets(f) && !f.Model.IsForMove && !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
+	isMeantToRun := residence.JudgesOffsets(f) && !standing.ScopeOf(f.Model).IsForMove && !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
 	hasLeft := row.ActiveOnTarget() || residence.HasMoved(row) || residence.MayHaveMoved(row)
 	return isMeantToRun && row.KnownToPassCheckpointFilters() && !hasLeft && !offsetbounds.KeepsUp(row)
 }
