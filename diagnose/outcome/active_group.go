@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -48,7 +49,7 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		if sourceOffset, sourceState := row.SourceOffset().Get(); sourceState == snapshot.Known && sourceOffset >= 0 {
 			bounds := offsetbounds.Of(row, sourceOffset)
 			out.Duplicates = bounds.DuplicatesIfResumedAt(stored.Offset)
-			isDeclaredOnSource := !out.Moved && residence.Of(row.Flow, row.Group).Assigned.Home == residence.OnSource
+			isDeclaredOnSource := !out.Moved && standing.GroupOf(row.Flow, row.Group).Assigned.Home == standing.OnSource
 			if bounds.IsExceededBy(stored.Offset) && (row.IsRunningOnSource() || isDeclaredOnSource) {
 				where := "it runs on both clusters"
 				if !row.IsRunningOnSource() {

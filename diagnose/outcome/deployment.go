@@ -61,10 +61,10 @@ func (d deployment) complete(key groupInFlow) *finding.GroupOutcome {
 		return g
 	}
 	g.Standby = f.Target
-	switch feeders := residence.ElsewhereOf(f, g.Group).Feeders; {
+	switch feeders := standing.GroupOf(f, g.Group).Elsewhere.Feeders; {
 	case len(feeders) > 0:
 		d.addFeeders(g, feeders)
-	case len(residence.UnreadHomes(f, g.Group)) == 0:
+	case len(standing.GroupOf(f, g.Group).UnreadHomes) == 0:
 		g.RunsOn = []string{f.Source}
 	}
 	if d.addDetours(f, g); g.Outcome == finding.OutcomeResumes {
@@ -155,7 +155,7 @@ func outcomesWithoutStandby(model *flow.Model) (groups []finding.GroupOutcome) {
 			if f.Ignores(slugs.GroupWithoutStandby, id, "") {
 				continue
 			}
-			homes := residence.ElsewhereOf(f, id).Homes
+			homes := standing.GroupOf(f, id).Elsewhere.Homes
 			groups = append(groups, finding.GroupOutcome{
 				Flow:    f.Name(),
 				Group:   id,

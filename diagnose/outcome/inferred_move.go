@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -62,7 +63,7 @@ func skippedIfDepartureWasTest(f *flow.Flow, group string) *finding.CountRange {
 // group has consumed on the target and not on the source. Otherwise it returns nil.
 func skippedIfTest(row flow.GroupPartition) *finding.CountRange {
 	sourceOffset, targetOffset := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
-	if sourceOffset < 0 || targetOffset < 0 || !residence.IsMoveInQuestion(row.Flow, row.Group) {
+	if sourceOffset < 0 || targetOffset < 0 || standing.GroupOf(row.Flow, row.Group).Move != standing.MoveInQuestion {
 		return nil
 	}
 	skipped := offsetbounds.Of(row, sourceOffset).SkippedIfResumedAt(targetOffset)

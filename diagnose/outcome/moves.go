@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
@@ -96,7 +97,7 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 // that the target lacks. If there is only a reason and no count, the target may lack some.
 func unconsumedRecordsBeforeStart(row flow.GroupPartition) (missing *finding.CountRange, why string) {
 	sourceOffset := row.SourceOffset().ValueOr(-1)
-	if sourceOffset < 0 || residence.Of(row.Flow, row.Group).Home == residence.OnTarget {
+	if sourceOffset < 0 || standing.GroupOf(row.Flow, row.Group).Home == standing.OnTarget {
 		return nil, ""
 	}
 	passed := offsetbounds.RecordsPassedOver(row, offsetbounds.Of(row, sourceOffset))

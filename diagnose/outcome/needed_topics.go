@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -57,7 +57,7 @@ func arrivesByOtherFlow(row flow.GroupPartition) bool {
 		original, isReplica := other.SourceTopicOf(row.Topic)
 		isFromSameSource := other.Source == f.Source && other.IsReplicatedTopic(row.Topic)
 		// Where names are kept, the producers may have moved with the group, and their records reach no former home.
-		hasLeftOrigin := original == row.Topic && residence.ElsewhereOf(other, row.Group).HasLeft()
+		hasLeftOrigin := original == row.Topic && standing.GroupOf(other, row.Group).Elsewhere.HasLeft()
 		// --flow leaves the origin unread, but a prefix names it.
 		isOnOrigin := other.Src.Topic(original) != nil || original != row.Topic && other.Src.LookupTopic(original).Unknown()
 		isFromOrigin := other.Source != f.Source && isReplica && isOnOrigin && other.IsReplicatedTopic(original)

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -101,7 +102,7 @@ func computeFailover(row flow.GroupPartition) Prediction {
 		return unknownFailover("committed.source", snapshot.Undetermined(why))
 	}
 	out := weakenIfBeyondSourceEnd(row, checkTargetOffset(row, sourceOffset, partition, absent.Deleted), sourceOffset)
-	if out.Outcome == finding.OutcomeResumes && residence.HasRecordedMove(row.Flow, row.Group) {
+	if out.Outcome == finding.OutcomeResumes && standing.GroupOf(row.Flow, row.Group).Move.IsRecorded() {
 		out.Moved = true // although it has no members, and may have yet to commit on the target
 	}
 	if !out.Moved {

@@ -176,12 +176,12 @@ func isJudgedAsStandby(row flow.GroupPartition) bool {
 	if isExcluded || standing.ScopeOf(f.Model).IsForMove || syncsNoOffsets(f) || row.TargetGroup().Unknown() {
 		return false
 	}
-	r := residence.Of(f, row.Group)
-	if !r.Target.IsStandby() || r.MayBelongOnTarget() || r.Home.Includes(residence.OnTarget) {
+	r := standing.GroupOf(f, row.Group)
+	if !r.Target.IsStandby() || r.MayBelongOnTarget() || r.Home.Includes(standing.OnTarget) {
 		return false
 	}
 	wasUsedOnTarget := row.HasRunOnTarget() || residence.TargetAuthor(row).Is(committer.Consumer)
-	return r.Home == residence.OnSource || !wasUsedOnTarget
+	return r.Home == standing.OnSource || !wasUsedOnTarget
 }
 
 // addUncommitted adds to a group the partitions without a commit that have no outcome of their own. MirrorMaker 2 sets no

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -113,7 +114,7 @@ func rewindText(f *flow.Flow, rows []flow.GroupPartition) string {
 	groups := distinct(rows, groupOfRow)
 	whom := flow.JoinTruncated(groups, 3) + " on " + f.Target
 	getsCondition := slices.ContainsFunc(rows, residence.MayBeRealProgress) // from the gate
-	if !getsCondition && slices.ContainsFunc(groups, func(group string) bool { return !residence.Of(f, group).IsSurelyOnSource() }) {
+	if !getsCondition && slices.ContainsFunc(groups, func(group string) bool { return !standing.GroupOf(f, group).IsSurelyOnSource() }) {
 		return fmt.Sprintf("If the offsets on %s are the real progress, rewind %s.", f.Source, whom)
 	}
 	return "Rewind " + whom + "."

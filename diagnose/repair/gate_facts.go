@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -118,5 +119,5 @@ func (m *flowModel) isDerivedTopic(topic gate.Object) bool {
 
 func (m *flowModel) mayHaveProgressOnTarget(group string) bool {
 	isProgress := func(row flow.GroupPartition) bool { return row.Group == group && residence.MayBeRealProgress(row) }
-	return residence.Of(m.Flow, group).MayBelongOnTarget() && slices.ContainsFunc(m.GroupPartitions, isProgress)
+	return standing.GroupOf(m.Flow, group).MayBelongOnTarget() && slices.ContainsFunc(m.GroupPartitions, isProgress)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
@@ -26,7 +27,7 @@ func WithHomeFirst(rows []flow.GroupPartition, fixes []Fix) []Fix {
 
 // SettleHomeFix says how to settle where a group lives. It changes nothing on the clusters.
 func SettleHomeFix(f *flow.Flow, group string) Fix {
-	r := residence.Of(f, group)
+	r := standing.GroupOf(f, group)
 	fix := Fix{Mode: mm2.ModeKafka, Steps: []Step{ManualStep{
 		IsVerification: true,
 		Text:           "diagnose again, for the advice that follows from that home",
@@ -34,13 +35,13 @@ func SettleHomeFix(f *flow.Flow, group string) Fix {
 	}}}
 	home := cmp.Or(r.Assigned.Home.Alias(f), "both clusters")
 	switch {
-	case r.Assigned.By == residence.History:
+	case r.Assigned.By == standing.History:
 		fix.Text = fmt.Sprintf("Leave %s as it is on %s, where cutover has moved it. Compare that move with the clusters.", group, home)
 		fix.Steps = []Step{CutoverStatusStep(f)}
-	case r.Assigned.By == residence.Drill:
+	case r.Assigned.By == standing.Drill:
 		fix.Text = fmt.Sprintf("Leave %s as it is on %s, its home in the last drill. If it lives elsewhere now, declare that "+
 			"under homes: in .mm2doctor.yaml.", group, home)
-	case r.Assigned.Home != residence.HomeUnknown:
+	case r.Assigned.Home != standing.HomeUnknown:
 		fix.Text = fmt.Sprintf("Leave %s as it is on %s, its declared home. If it lives elsewhere now, correct homes: in .mm2doctor.yaml.",
 			group, home)
 	default:

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -45,7 +45,7 @@ func harmOfFile(f *flow.Flow) string {
 	}
 	var groups []string
 	for _, g := range f.Dst.Groups().OrZero() {
-		if residence.HasFinishedMove(f, g.ID) && t.main.syncsOffsetsOf(g.ID) {
+		if standing.GroupOf(f, g.ID).Move.IsFinished() && t.main.syncsOffsetsOf(g.ID) {
 			groups = append(groups, g.ID)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -69,10 +70,10 @@ func homeEvidenceOf(v *flow.Flow, group string) homeEvidence {
 	if !residence.HasAssignments(v) {
 		return homeUnknown
 	}
-	switch assigned := residence.Of(v, group).Assigned; {
-	case assigned.Home != residence.OnSource:
+	switch assigned := standing.GroupOf(v, group).Assigned; {
+	case assigned.Home != standing.OnSource:
 		return homeUnknown
-	case assigned.By == residence.Drill:
+	case assigned.By == standing.Drill:
 		return homeOfDrill
 	}
 	return homeAssigned

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
@@ -62,7 +63,7 @@ type group struct {
 	hasFailedOver  bool
 	returnEvidence returnEvidence
 
-	residence residence.Residence
+	residence standing.Residence
 	onSource  sourceActivity
 	// hasLeftoverMembers is set while its members on the source may be those that died with that cluster.
 	hasLeftoverMembers bool

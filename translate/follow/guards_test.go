@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -109,7 +109,7 @@ var blockers = changes{
 func TestWhatPreventsAnAdvance(t *testing.T) {
 	blockers.eachPrevents(t, (*round).writes)
 	changes{
-		"a home on the target":    func(r *round) { r.g.residence.Target = residence.OnlyHome },
+		"a home on the target":    func(r *round) { r.g.residence.Target = standing.OnlyHome },
 		"an unread target log":    func(r *round) { r.result.Target = nil },
 		"a failed read":           func(r *round) { r.result.Failure = &planner.ReadFailure{} },
 		"an unexplained commit":   (*round).addForeignCommit,
@@ -273,18 +273,18 @@ func TestRolesInATwoWayPair(t *testing.T) {
 		for name, c := range map[string]struct {
 			onA, onB wire.GroupDescription
 			declared string
-			want     residence.TargetRole
+			want     standing.TargetRole
 		}{
-			"lives on a":                 {runs, never, "", residence.Standby},
-			"lives on b":                 {never, runs, "", residence.OnlyHome},
-			"lives on both":              {runs, runs, "", residence.SecondHome},
-			"drill or move":              {runs, ran, "", residence.PossibleHome},
-			"declared move":              {runs, ran, "a", residence.Standby},
-			"drill":                      {runs, ran, "b", residence.OnlyHome},
-			"after a drill":              {ran, ran, "b", residence.OnlyHome},
-			"never ran at its home":      {never, ran, "a", residence.DisputedHome},
-			"drill from a third cluster": {runs, never, "c", residence.DisputedHome},
-			"never had members":          {never, never, "", residence.PresumedStandby},
+			"lives on a":                 {runs, never, "", standing.Standby},
+			"lives on b":                 {never, runs, "", standing.OnlyHome},
+			"lives on both":              {runs, runs, "", standing.SecondHome},
+			"drill or move":              {runs, ran, "", standing.PossibleHome},
+			"declared move":              {runs, ran, "a", standing.Standby},
+			"drill":                      {runs, ran, "b", standing.OnlyHome},
+			"after a drill":              {ran, ran, "b", standing.OnlyHome},
+			"never ran at its home":      {never, ran, "a", standing.DisputedHome},
+			"drill from a third cluster": {runs, never, "c", standing.DisputedHome},
+			"never had members":          {never, never, "", standing.PresumedStandby},
 		} {
 			g := &group{id: "billing", source: offsetIn("orders", 100, -1), target: offsetIn("a.orders", 90, -1), targetInfo: c.onB}
 			g.observeSource(g.source, c.onA, p.now)
@@ -295,7 +295,7 @@ func TestRolesInATwoWayPair(t *testing.T) {
 				t.Errorf("%s: away from home: %t", name, g.residence.IsAway())
 			}
 			got := g.residence.Target
-			if got != c.want || g.isWritten() != (c.want == residence.Standby || c.want == residence.PresumedStandby) {
+			if got != c.want || g.isWritten() != (c.want == standing.Standby || c.want == standing.PresumedStandby) {
 				t.Errorf("%s: role %d, want %d", name, got, c.want)
 			}
 		}

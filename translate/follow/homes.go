@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -75,7 +76,7 @@ func (f *Follower) locateGroups(now time.Time) (notes []GroupStatus) {
 		}
 		g.residence = f.residenceOf(g)
 		g.isDue = g.isDue || g.residence.Target != before.Target || g.residence.IsAway() != before.IsAway()
-		returned := residence.Assignment{Home: residence.OnSource, By: residence.History}
+		returned := standing.Assignment{Home: standing.OnSource, By: standing.History}
 		if g.residence.Assigned == returned && before.Assigned != returned && g.firstSeen.Before(now) {
 			clear(g.foreign) // the move that was just recorded accounts for them
 		}
@@ -84,10 +85,10 @@ func (f *Follower) locateGroups(now time.Time) (notes []GroupStatus) {
 		} else {
 			f.noteFailback(g, before.Assigned)
 		}
-		if before.Target == residence.StandbyInDrill || g.residence.Target == residence.StandbyInDrill {
+		if before.Target == standing.StandbyInDrill || g.residence.Target == standing.StandbyInDrill {
 			g.forgetTestConsumers()
 		}
-		if g.residence.Target == residence.SecondHome && before.Target != residence.SecondHome && len(g.source) > 0 {
+		if g.residence.Target == standing.SecondHome && before.Target != standing.SecondHome && len(g.source) > 0 {
 			notes = append(notes, GroupStatus{Reason: fmt.Sprintf("group %s lives on both clusters, so it is left unchanged", g.id)})
 		}
 	}
@@ -103,7 +104,7 @@ func (f *Follower) presumedHomeNotes(groups []*group) []GroupStatus {
 	var ids []string
 	for _, g := range groups {
 		isOnlyOnSource := len(g.source) > 0 && len(g.target) == 0
-		hasKnownPast := len(g.translations) > 0 || g.residence.Assigned.By != residence.Nobody
+		hasKnownPast := len(g.translations) > 0 || g.residence.Assigned.By != standing.Nobody
 		if g.isWritten() && isOnlyOnSource && !hasKnownPast {
 			ids = append(ids, g.id)
 		}
@@ -123,9 +124,9 @@ func (f *Follower) needsResidence(g *group, now time.Time) bool {
 	return g.wasReadAt(now) && !f.config.IsStateOnly && (f.isDue(g, now) || !g.isWritten())
 }
 
-func (f *Follower) residenceOf(g *group) residence.Residence {
+func (f *Follower) residenceOf(g *group) standing.Residence {
 	if !f.isTwoWay && !residence.HasAssignments(f.pair) {
-		return residence.Residence{Target: residence.Standby} // this saves the work: only an assignment could change it
+		return standing.Residence{Target: standing.Standby} // this saves the work: only an assignment could change it
 	}
 	return residence.Observer{IsTwoWay: f.isTwoWay, Memory: g.memory}.Of(f.pair, g.id)
 }
@@ -133,10 +134,10 @@ func (f *Follower) residenceOf(g *group) residence.Residence {
 // reviseFailover clears hasFailedOver if the group is back on the source, or the history explains its commits on the target.
 // A failback explains only those made before it: later ones come from a drill or another failover.
 func (g *group) reviseFailover() {
-	isRecorded := g.residence.Assigned.By == residence.History
-	hasReturned := isRecorded && g.residence.Assigned.Home == residence.OnSource
-	hasMoved := isRecorded && g.residence.Assigned.Home == residence.OnTarget
-	runsAtHome := g.residence.Target == residence.Standby && g.onSource.hasMembers && !g.targetInfo.State.Active()
+	isRecorded := g.residence.Assigned.By == standing.History
+	hasReturned := isRecorded && g.residence.Assigned.Home == standing.OnSource
+	hasMoved := isRecorded && g.residence.Assigned.Home == standing.OnTarget
+	runsAtHome := g.residence.Target == standing.Standby && g.onSource.hasMembers && !g.targetInfo.State.Active()
 	hasJustReturned := g.mayFailBack && hasReturned
 	if g.hasFailedOver && (runsAtHome || hasJustReturned || hasMoved) {
 		g.hasFailedOver, g.isDue = false, true
@@ -176,8 +177,8 @@ func describeActivity(protocol string, isRunning bool) wire.GroupDescription {
 
 const declareHomeHint = "declare its home under homes: in .mm2doctor.yaml, then restart follow"
 
-func adviceIfMoved(r residence.Residence) string {
-	if r.Assigned.By == residence.History {
+func adviceIfMoved(r standing.Residence) string {
+	if r.Assigned.By == standing.History {
 		return "if it has moved, " + r.HowToAssign()
 	}
 	return "if it has moved, " + declareHomeHint
@@ -186,24 +187,24 @@ func adviceIfMoved(r residence.Residence) string {
 // unwrittenStatus returns the status of a group whose standby is not the target. It is zero if nothing is amiss.
 func (f *Follower) unwrittenStatus(g *group) GroupStatus {
 	switch v, r := f.pair, g.residence; r.Target {
-	case residence.StandbyInDrill, residence.UnconfirmedHome, residence.UnconfirmedStandby:
+	case standing.StandbyInDrill, standing.UnconfirmedHome, standing.UnconfirmedStandby:
 		return drillStatus(v, g.id)
-	case residence.OnlyHome:
-		if r.IsAway() && !g.hasLeftoverMembers && !v.Drills.Of(g.id).IsUnderWay() && r.Assigned.Home == residence.OnTarget {
+	case standing.OnlyHome:
+		if r.IsAway() && !g.hasLeftoverMembers && !v.Drills.Of(g.id).IsUnderWay() && r.Assigned.Home == standing.OnTarget {
 			because := r.Describe(v) + ", so its progress is not written there"
 			return GroupStatus{State: StateRefused, Reason: because, Fix: adviceIfMoved(r)}
 		}
-	case residence.PossibleFormerHome:
+	case standing.PossibleFormerHome:
 		if len(g.target) > 0 {
 			return heldAtOriginStatus(v)
 		}
 		return deletedOnTargetStatus(v)
-	case residence.FormerHome:
+	case standing.FormerHome:
 		return f.deletedAfterMoveStatus(g, StateRefused)
-	case residence.DisputedHome:
+	case standing.DisputedHome:
 		because := "its consumers have run on another cluster than its declared home, so it is left unchanged"
 		return GroupStatus{StateRefused, codes.GroupHomeUnknown, because, "if it lives there, " + declareHomeHint}
-	case residence.PossibleHome:
+	case standing.PossibleHome:
 		because := fmt.Sprintf("nothing shows whether it lives on %s or on %s, so it is left unchanged", v.Source, v.Target)
 		if v.Src.GroupHasConsumed(g.id) && v.Dst.GroupHasConsumed(g.id) {
 			because = fmt.Sprintf("it has run on both %s and %s, and a drill looks like a move, so it is left unchanged", v.Source, v.Target)
@@ -227,7 +228,7 @@ func (f *Follower) withheldStatus(g *group, r *plan.Row) GroupStatus {
 		return GroupStatus{StateRefused, codes.BothFlowsSyncGroup, fmt.Sprintf(consequence, r.TargetTopic, v.Target, why), fix}
 	}
 	// With offsets in the target's own topics, both clusters would look alike once a reset has erased its leader epochs.
-	if g.residence.Target == residence.PresumedStandby {
+	if g.residence.Target == standing.PresumedStandby {
 		const why = "it has never had members, so nothing lasting shows its home"
 		return GroupStatus{StateRefused, codes.GroupHomeUnknown, fmt.Sprintf(consequence, r.TargetTopic, v.Target, why), declareHomeHint}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
@@ -32,7 +32,7 @@ func (f *Follower) coversUncommitted() bool {
 func (f *Follower) planLogStarts(ctx context.Context, due []*group, now time.Time) (*plan.Plan, error) {
 	var lacking []*group
 	for _, g := range due {
-		if !f.coversUncommitted() || g.residence.Target != residence.Standby || g.kind == kafka.TypeShare {
+		if !f.coversUncommitted() || g.residence.Target != standing.Standby || g.kind == kafka.TypeShare {
 			continue
 		}
 		if neverCommits := len(g.source) == 0; neverCommits && !f.isTwoWay {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -108,10 +108,10 @@ func (g *group) isCheckpointed(tp kafka.TopicPartition, offset int64) bool {
 // target. isBackOnSource then decides when the writes resume.
 func (f *Follower) isExcused(g *group, c foreignCommit) bool {
 	assigned := g.residence.Assigned
-	if assigned.Home != residence.OnSource || assigned.By == residence.Drill {
+	if assigned.Home != standing.OnSource || assigned.By == standing.Drill {
 		return false
 	}
-	isOnFormerHome := assigned.By == residence.History && f.pair.Moves != nil && f.pair.Moves.IsReturnFlow
+	isOnFormerHome := assigned.By == standing.History && f.pair.Moves != nil && f.pair.Moves.IsReturnFlow
 	return c.isOfConsumers || isOnFormerHome && !c.isNew
 }
 

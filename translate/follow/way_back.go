@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // This file keeps follow from reporting as faults what a recorded failover and the way back leave on the clusters.
@@ -27,8 +28,8 @@ func (f *Follower) noteLeftoverMembers(groups []*group, now time.Time) {
 
 // noteFailback ends a group's stay on the target if a planned move has brought it back since the last round. That move
 // has seen its consumers stop there, and has translated their last commits.
-func (f *Follower) noteFailback(g *group, before residence.Assignment) {
-	wasOnTarget := before == residence.Assignment{Home: residence.OnTarget, By: residence.History}
+func (f *Follower) noteFailback(g *group, before standing.Assignment) {
+	wasOnTarget := before == standing.Assignment{Home: standing.OnTarget, By: standing.History}
 	if wasOnTarget && f.pair.Moves.HasReturned(g.id) && f.pair.Moves.UnconfirmedMoveOf(g.id) == nil {
 		g.hasFailedOver, g.usedOnTarget, g.consumedAt, g.isDue = false, false, time.Time{}, true
 	}

@@ -1,6 +1,6 @@
 package planner
 
-import "github.com/mm2doctor/mm2doctor/internal/flow/residence"
+import "github.com/mm2doctor/mm2doctor/internal/flow/standing"
 
 // homeClaim is the evidence that the target is a group's home: the cluster on which it normally runs. Advice to stop or
 // rewind the group there must then come with a warning.
@@ -14,16 +14,16 @@ const (
 )
 
 // claimToTarget returns that evidence, and all that is known of where the group lives.
-func (in *inputs) claimToTarget(g *groupDraft) (homeClaim, residence.Residence) {
+func (in *inputs) claimToTarget(g *groupDraft) (homeClaim, standing.Residence) {
 	// A wave is the operator's word that its groups have yet to arrive.
 	if in.sel.Move != nil || g.group.TargetGroup != g.group.Group {
-		return noClaim, residence.Residence{}
+		return noClaim, standing.Residence{}
 	}
-	home, target := residence.Of(in.flow, g.group.Group), residence.OnTarget
+	home, target := standing.GroupOf(in.flow, g.group.Group).Residence, standing.OnTarget
 	if in.sel.Reverse {
-		target = residence.OnSource
+		target = standing.OnSource
 	}
-	isRecordedThere := home.Assigned == residence.Assignment{Home: target, By: residence.History}
+	isRecordedThere := home.Assigned == standing.Assignment{Home: target, By: standing.History}
 	switch {
 	case isRecordedThere && !home.IsAway():
 		return movedThere, home

@@ -3,7 +3,7 @@ package planner
 import (
 	"cmp"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -72,10 +72,10 @@ func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
 		return wouldRedeliver{x}
 	}
 
-	standing := d.standingOf(x)
-	x.noteWhyCommittedAgain(standing)
+	commit := d.standingOf(x)
+	x.noteWhyCommittedAgain(commit)
 	switch {
-	case standing == alreadyCommitted:
+	case commit == alreadyCommitted:
 		x.row.Action = plan.ActionAlreadyCorrect
 	case d.advancesHomeUnasked(x):
 		return wouldAdvanceHome{x}
@@ -131,9 +131,9 @@ func (d *Draft) advancesHomeUnasked(x *rowDraft) bool {
 	// A group is exempt if the target is its declared home, but it has only run on the source and has no commit to
 	// lose.
 	awaitsFirstMove := func() bool {
-		return x.row.CurrentCommit == nil && residence.Of(d.flow, id).Target == residence.DisputedHome
+		return x.row.CurrentCommit == nil && standing.GroupOf(d.flow, id).Target == standing.DisputedHome
 	}
-	return residence.IsResident(d.flow, id, false) && !awaitsFirstMove()
+	return standing.GroupOf(d.flow, id).IsResident(false) && !awaitsFirstMove()
 }
 
 // commitStanding says whether the group's commit on the target can stay as it is.

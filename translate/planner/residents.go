@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -20,7 +21,7 @@ func Survivors(f *flow.Flow) (ids []string) {
 		return isReplica || f.Dst.Topic(f.TargetTopicName(topic)) != nil
 	}
 	for _, g := range f.Dst.Groups().OrZero() {
-		if residence.IsResident(f, g.ID, isSourceLost) && slices.ContainsFunc(topicsReadOnTarget(f, g.ID), isOfFlow) {
+		if standing.GroupOf(f, g.ID).IsResident(isSourceLost) && slices.ContainsFunc(topicsReadOnTarget(f, g.ID), isOfFlow) {
 			ids = append(ids, g.ID)
 		}
 	}
@@ -46,7 +47,7 @@ func residentsOnBoth(f *flow.Flow, ids []string) (onBoth, unread []string) {
 	for _, id := range ids {
 		missed := unreadReplicas(f, id)
 		unread = append(unread, missed...)
-		if len(missed) > 0 || residence.Of(f, id).Assigned.Home == residence.OnBoth {
+		if len(missed) > 0 || standing.GroupOf(f, id).Assigned.Home == standing.OnBoth {
 			onBoth = append(onBoth, id)
 		}
 	}
@@ -71,7 +72,7 @@ func (p *drafter) leavesOutResidents() bool {
 }
 
 func (p *drafter) isLeftOutAsResident(group string) bool {
-	return p.leavesOutResidents() && p.sel.GroupMap[group] == "" && residence.IsResident(p.flow, group, p.sel.SourceLost)
+	return p.leavesOutResidents() && p.sel.GroupMap[group] == "" && standing.GroupOf(p.flow, group).IsResident(p.sel.SourceLost)
 }
 
 // reportResidents adds a caveat that names the residents which the plan leaves out.

@@ -3,7 +3,7 @@ package planner
 import (
 	"cmp"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -125,7 +125,7 @@ func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 
 	for _, id := range p.sel.State.GroupNames() {
 		// A resident, a group that normally runs on the target, needs no offsets unless --group selects it.
-		needsNoOffsets := len(p.sel.Groups) == 0 && residence.IsResident(p.flow, id, true)
+		needsNoOffsets := len(p.sel.Groups) == 0 && standing.GroupOf(p.flow, id).IsResident(true)
 		if !seen[id] && p.isGroupSelected(id) && !needsNoOffsets {
 			p.draft.scope.TotalGroups++
 			p.exclude(groupMissingFromState, id)

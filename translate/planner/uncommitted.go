@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
@@ -33,7 +33,7 @@ func (p *drafter) coverUncommitted() {
 			}
 			for part := range int32(partitionsOf(p.to, p.route(topic).target)) {
 				absentAt, isAbsent := commits.absentAt(rowKey{id, topic, part})
-				if isAbsent && !residence.IsResident(p.flow, id, p.sel.SourceLost) {
+				if isAbsent && !standing.GroupOf(p.flow, id).IsResident(p.sel.SourceLost) {
 					p.coverPartition(g, kafka.TopicPartition{Topic: topic, Partition: part}, absentAt)
 				}
 			}

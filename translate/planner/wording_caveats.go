@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -104,12 +104,12 @@ func DescribeResidents(f *flow.Flow, ids []string, isSourceLost bool) string {
 // which the configuration or the history of moves assigns them. It returns nil if there are none.
 func DescribeGroupsAway(f *flow.Flow, ids []string) *plan.Caveat {
 	ids = slices.DeleteFunc(slices.Sorted(slices.Values(ids)), func(id string) bool {
-		return !residence.Of(f, id).IsAway() || f.Drills.Of(id).IsUnderWay()
+		return !standing.GroupOf(f, id).IsAway() || f.Drills.Of(id).IsUnderWay()
 	})
 	if len(ids) == 0 {
 		return nil
 	}
-	r := residence.Of(f, ids[0])
+	r := standing.GroupOf(f, ids[0])
 	text := fmt.Sprintf("group %s: %s. With a drill's offsets, it would skip records at home. If it has moved, %s",
 		ids[0], r.Describe(f), r.HowToAssign())
 	if len(ids) > 1 {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -307,6 +307,6 @@ func (w wouldAdvanceHome) describe(d *Draft) message {
 		reason: fmt.Sprintf("group %s lives on %s, and its offsets on %s may be left over or those of a drill. With them, "+
 			"it could skip records at its home", w.groupID(), d.to.Alias, d.from.Alias),
 		fix: advise("Leave the group as it is. If it lives on %s, %s. If it has really processed these records there, "+
-			"%s sets the offset", d.from.Alias, residence.Of(d.flow, w.groupID()).HowToAssign(), option.AllowSkip),
+			"%s sets the offset", d.from.Alias, standing.GroupOf(d.flow, w.groupID()).HowToAssign(), option.AllowSkip),
 	}
 }

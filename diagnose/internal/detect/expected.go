@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -132,7 +133,7 @@ func (d *detector) checkExpectedGroup(f *flow.Flow, group string, runsOnSource b
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, group)}
 		fixes := repair.KafkaFix(fmt.Sprintf("Stop its consumers on %s. If it has failed over, set activeSide: %[1]s.", f.Target), repair.NextCommitWaitMs(f))
 		fixes[0].Effects = repair.OnGroups(gate.Stop, f.Target, group)
-		if r := residence.Of(f, group); r.Assigned.Home.Includes(residence.OnTarget) {
+		if r := standing.GroupOf(f, group); r.Assigned.Home.Includes(standing.OnTarget) {
 			text := fmt.Sprintf("Set activeSide: %s, or remove the group from the expected ones: %s.", f.Target, r.Describe(f))
 			fixes = repair.KafkaFix(text, repair.NextCommitWaitMs(f))
 		}

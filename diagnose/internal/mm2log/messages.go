@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -83,11 +84,11 @@ func ProblemOf(f *flow.Flow, message snapshot.LogMessage) check.Problem {
 	if bug := disabledConnectorBug(f, message); bug != nil {
 		return bug
 	}
-	var blocker residence.Residence // of a group whose members keep MirrorMaker 2 from committing
+	var blocker standing.Residence // of a group whose members keep MirrorMaker 2 from committing
 	if message.Kind == mm2.LineTargetGroupActive && message.Group != "" {
-		blocker = residence.Of(f, message.Group)
-		hasLeft := residence.MayBeLeft(f) && blocker.Home == residence.OnTarget
-		if blocker.Assigned.Home.Includes(residence.OnTarget) || residence.HasFinishedMove(f, message.Group) || hasLeft {
+		blocker = standing.GroupOf(f, message.Group).Residence
+		hasLeft := residence.MayBeLeft(f) && blocker.Home == standing.OnTarget
+		if blocker.Assigned.Home.Includes(standing.OnTarget) || standing.GroupOf(f, message.Group).Move.IsFinished() || hasLeft {
 			return nil // after a move, MirrorMaker 2 logs this until the group is excluded
 		}
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -29,7 +29,7 @@ func describeSharedGroups(f *flow.Flow, groups []finding.GroupOutcome) string {
 // describeUnselectedFeeders names the earlier hops that --flow leaves out, or returns "".
 func describeUnselectedFeeders(f *flow.Flow, groups []finding.GroupOutcome) string {
 	ids, feeders := groupsWith(f, groups, func(group string) (names []string) {
-		for _, feeder := range residence.ElsewhereOf(f, group).Feeders {
+		for _, feeder := range standing.GroupOf(f, group).Elsewhere.Feeders {
 			if !feeder.IsSelected() {
 				names = append(names, feeder.Name())
 			}
@@ -44,7 +44,7 @@ func describeUnselectedFeeders(f *flow.Flow, groups []finding.GroupOutcome) stri
 
 // describeUnreadHomes names the other clusters to which stopped groups may have moved unseen, or returns "".
 func describeUnreadHomes(f *flow.Flow, groups []finding.GroupOutcome) string {
-	ids, homes := groupsWith(f, groups, func(group string) []string { return residence.UnreadHomes(f, group) })
+	ids, homes := groupsWith(f, groups, func(group string) []string { return standing.GroupOf(f, group).UnreadHomes })
 	if ids == "" || f.Dst.Groups().Unknown() { // the flow then promises nothing
 		return ""
 	}

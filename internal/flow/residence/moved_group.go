@@ -11,15 +11,17 @@ import (
 
 // HasMoved reports whether the group has left the source and continued to consume this partition on the target. Its
 // offset on the target then reflects its own progress there, and is not a translation of its source offset.
-func HasMoved(row flow.GroupPartition) bool { return moved(row) == tristate.Yes }
+func HasMoved(row flow.GroupPartition) bool { return Moved(row) == tristate.Yes }
 
 // MayHaveMoved reports whether the group may have moved to the target and then stopped, while nothing shows who
 // committed there, or on which cluster it consumed last.
-func MayHaveMoved(row flow.GroupPartition) bool { return moved(row) == tristate.Unknown }
+func MayHaveMoved(row flow.GroupPartition) bool { return Moved(row) == tristate.Unknown }
 
 var blockingGroupsCache flow.Cache[map[string]bool]
 
-func moved(row flow.GroupPartition) tristate.Value {
+// Moved says whether the group has left the source and continued to consume this partition on the target. It is unknown if the
+// group has stopped there, and nothing shows who committed, or on which cluster it consumed last.
+func Moved(row flow.GroupPartition) tristate.Value {
 	f := row.Flow
 	assigned := assignmentOf(f, row.Group)
 	if assigned.Home == OnSource && assigned.By != History {

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -35,9 +35,9 @@ func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
 	var undecided []string
 	for _, topic := range p.Topics {
 		switch loops.ApplicationsHome(f, topic) {
-		case residence.OnSource:
+		case standing.OnSource:
 			toSource.topics = append(toSource.topics, topic)
-		case residence.OnTarget:
+		case standing.OnTarget:
 			toTarget.topics = append(toTarget.topics, topic)
 		default:
 			undecided = append(undecided, topic)

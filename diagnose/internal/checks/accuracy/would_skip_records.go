@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -124,7 +125,7 @@ func (p skippingCommit) Finding() *finding.Finding {
 	if !isConsuming && !outcome.SkipsAtHome(p.row) {
 		fd.Severity = finding.Warning
 	}
-	if isConsuming || residence.Of(f, p.row.Group).IsSurelyOnSource() {
+	if isConsuming || standing.GroupOf(f, p.row.Group).IsSurelyOnSource() {
 		fd.Cause += ", and the group lives on " + f.Source
 	} else {
 		fd.Cause += ". It is correct only if the group has failed over; --observe 1m may show that"

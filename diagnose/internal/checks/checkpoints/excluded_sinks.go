@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -53,7 +52,7 @@ func isExcludedSink(f *flow.Flow, g *snapshot.Group) bool {
 }
 
 func runsOnTarget(f *flow.Flow, group string) bool {
-	return f.Dst.GroupHasMembers(group) || residence.Of(f, group).Home.Includes(residence.OnTarget)
+	return f.Dst.GroupHasMembers(group) || standing.GroupOf(f, group).Home.Includes(standing.OnTarget)
 }
 
 type sinkGroups struct{ excluded excludedGroups }

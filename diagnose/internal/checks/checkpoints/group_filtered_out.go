@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -62,7 +63,7 @@ func findFilteredGroups(f *flow.Flow) check.Problem {
 // excludes although they have not moved.
 func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
 	excluded := slices.DeleteFunc(slices.Clone(groups), func(group string) bool {
-		return !f.GroupFilterDecision(group).IsExcluded() || residence.HasFinishedMove(f, group) || ignoresExclusion(f, group)
+		return !f.GroupFilterDecision(group).IsExcluded() || standing.GroupOf(f, group).Move.IsFinished() || ignoresExclusion(f, group)
 	})
 	if len(excluded) == 0 {
 		return nil
@@ -87,7 +88,7 @@ func noFailoverEntry(f *flow.Flow, pattern string) finding.IgnoreEntry {
 // it lives on the target, and including it again would sync it both ways (MM2D-310).
 func mayLiveOnTarget(f *flow.Flow, group string) bool {
 	opposite := f.ReverseFlow()
-	if opposite == nil || !residence.IsTwoWay(f) || !f.IsExcludedByUser(group) || residence.Of(f, group).Home != residence.HomeUnknown {
+	if opposite == nil || !residence.IsTwoWay(f) || !f.IsExcludedByUser(group) || standing.GroupOf(f, group).Home != standing.HomeUnknown {
 		return false
 	}
 	return slices.ContainsFunc(opposite.PartitionsOfGroup(group), flow.GroupPartition.KnownToPassCheckpointFilters)

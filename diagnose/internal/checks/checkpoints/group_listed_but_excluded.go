@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -31,7 +31,7 @@ func findListedButExcludedGroups(f *flow.Flow) check.Problem {
 		if !isListedButExcluded(f, g.ID) || !consumesReplicatedTopic(f, g) || ignoresExclusion(f, g.ID) {
 			continue
 		}
-		belongsOnTarget := residence.Of(f, g.ID).Home.Includes(residence.OnTarget) || mayLiveOnTarget(f, g.ID)
+		belongsOnTarget := standing.GroupOf(f, g.ID).Home.Includes(standing.OnTarget) || mayLiveOnTarget(f, g.ID)
 		isReportedAsStopped := !f.SelectedByFlag.Topics && isStoppedByFilter(f, g)
 		if !belongsOnTarget && !isReportedAsStopped {
 			ids = append(ids, g.ID)

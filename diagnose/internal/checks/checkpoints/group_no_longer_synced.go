@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -46,7 +46,7 @@ func isStoppedByFilter(f *flow.Flow, g *snapshot.Group) bool {
 	if !f.GroupFilterDecision(g.ID).IsExcluded() {
 		return false
 	}
-	return (hasOldOffsets(f, g) || residence.LivesOnSourceUnsynced(f, g.ID)) && !residence.HasFinishedMove(f, g.ID)
+	return (hasOldOffsets(f, g) || standing.UpkeepOf(f, g.ID).IsLeftUnsynced) && !standing.GroupOf(f, g.ID).Move.IsFinished()
 }
 
 func hasOldOffsets(f *flow.Flow, g *snapshot.Group) bool {

@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -26,7 +26,7 @@ func findUnprotectedOffsets(f *flow.Flow) check.Problem {
 	for _, returned := range f.ReturnedPartitions {
 		d := outcome.DecideReturned(returned)
 		isIgnored := f.Ignores(slugs.NoStandbyOffset, returned.Row.Group, returned.Row.Topic)
-		if !d.IsFault() || isIgnored || residence.HasUnclearHome(f, returned.Row.Group) { // MM2D-318 asks for the home first
+		if !d.IsFault() || isIgnored || standing.GroupOf(f, returned.Row.Group).HasUnclearHome { // MM2D-318 asks for the home first
 			continue
 		}
 		p.groups = append(p.groups, returned.Row.Group)

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -27,10 +27,10 @@ func findSyncInBothDirections(f *flow.Flow, group string) check.Problem {
 	if syncsGroup(f, group) != tristate.Yes || syncsGroup(reverse, group) != tristate.Yes {
 		return nil
 	}
-	home := residence.Of(f, group).Home
+	home := standing.GroupOf(f, group).Home
 	isFirstSelected := f.Name() <= reverse.Name() || !reverse.IsSelected()
-	isReportedHere := home == residence.OnTarget || home != residence.OnSource && isFirstSelected
-	if !isReportedHere || residence.HasUnclearHome(f, group) {
+	isReportedHere := home == standing.OnTarget || home != standing.OnSource && isFirstSelected
+	if !isReportedHere || standing.GroupOf(f, group).HasUnclearHome {
 		return nil
 	}
 	return syncInBothDirections{flow: f, group: group}
@@ -126,7 +126,7 @@ func (p syncInBothDirections) offsetsText(f *flow.Flow) string {
 func (syncInBothDirections) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows := m.Flow, m.GroupPartitions()
 	for _, group := range groupsOf(rows) {
-		if residence.Of(f, group).Home == residence.HomeUnknown {
+		if standing.GroupOf(f, group).Home == standing.HomeUnknown {
 			return []repair.Fix{repair.AskForHomeFix(f, group)}
 		}
 	}

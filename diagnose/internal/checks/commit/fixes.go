@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -26,8 +27,8 @@ func stopConsumersFix(f *flow.Flow, group, consumers, closing string) repair.Fix
 // stopOrExcludeFixes chooses by the group's home between stopping it on the target and excluding it from the flow.
 func stopOrExcludeFixes(row flow.GroupPartition, stop, exclude repair.Fix) []repair.Fix {
 	f := row.Flow
-	switch r := residence.Of(f, row.Group); {
-	case r.Assigned.Home == residence.OnTarget:
+	switch r := standing.GroupOf(f, row.Group); {
+	case r.Assigned.Home == standing.OnTarget:
 		return []repair.Fix{exclude}
 	case residence.MayBeLeft(f): // the gate asks which side is production
 	case r.MayBelongOnTarget():

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -22,9 +23,9 @@ func findGroupAway(f *flow.Flow, group string) check.Problem {
 	if !residence.HasAssignments(f) {
 		return nil
 	}
-	r, opposite := residence.Of(f, group), f.ReverseFlow()
+	r, opposite := standing.GroupOf(f, group).Residence, f.ReverseFlow()
 	isCheckedByOpposite := opposite != nil && opposite.IsSelected() && len(opposite.PartitionsOfGroup(group)) > 0
-	isLeftToOpposite := isCheckedByOpposite && r.Assigned.Home == residence.OnTarget && residence.Of(opposite, group).IsAway()
+	isLeftToOpposite := isCheckedByOpposite && r.Assigned.Home == standing.OnTarget && standing.GroupOf(opposite, group).IsAway()
 	hasOwnFinding := f.Drills.Of(group).IsUnderWay() || f.Moves.UnconfirmedMoveOf(group).IsDisputed()
 	if !r.IsAway() || isLeftToOpposite || hasOwnFinding {
 		return nil
@@ -35,7 +36,7 @@ func findGroupAway(f *flow.Flow, group string) check.Problem {
 type groupAway struct {
 	flow      *flow.Flow
 	group     string
-	residence residence.Residence
+	residence standing.Residence
 }
 
 func (p groupAway) Finding() *finding.Finding {
@@ -54,8 +55,8 @@ func (p groupAway) Finding() *finding.Finding {
 
 func (p groupAway) Fixes(check.MergedFinding) []repair.Fix {
 	f, assigned := p.flow, p.residence.Assigned
-	isDeclaredOnSource := assigned.Home == residence.OnSource && assigned.By == residence.Declaration
-	runsOnlyOnTarget := f.Dst.GroupHasMembers(p.group) && !p.residence.Runs.Includes(residence.OnSource)
+	isDeclaredOnSource := assigned.Home == standing.OnSource && assigned.By == standing.Declaration
+	runsOnlyOnTarget := f.Dst.GroupHasMembers(p.group) && !p.residence.Runs.Includes(standing.OnSource)
 	if isDeclaredOnSource && runsOnlyOnTarget && !residence.MayBeLeft(f) && !residence.IsTwoWay(f) {
 		ifMoved := fmt.Sprintf("If it lives on %s now, leave it as it is, and correct homes: in .mm2doctor.yaml.", f.Target)
 		return []repair.Fix{{

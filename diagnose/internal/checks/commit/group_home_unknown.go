@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -18,7 +18,7 @@ var homeUnknown = check.Check{
 
 // findUnclearHome reports a group for which the two flows of a pair would give opposite advice.
 func findUnclearHome(f *flow.Flow, group string) check.Problem {
-	if !residence.HasUnclearHome(f, group) {
+	if !standing.GroupOf(f, group).HasUnclearHome {
 		return nil
 	}
 	return unclearHome{flow: f, group: group}

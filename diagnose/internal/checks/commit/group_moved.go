@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -62,7 +63,7 @@ const (
 
 func (p movedGroup) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
-	r := residence.Of(f, row.Group)
+	r := standing.GroupOf(f, row.Group)
 	sourceOffset, targetOffset := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
 	fd := &finding.Finding{
 		Severity: finding.Info,
@@ -72,7 +73,7 @@ func (p movedGroup) Finding() *finding.Finding {
 		Consequence: fmt.Sprintf("The group continues from the offsets that it committed on %s. These do not show "+
 			"where its consumers started.", f.Target),
 	}
-	if residence.IsMoveInferred(f, row.Group) {
+	if standing.GroupOf(f, row.Group).Move.IsInferred() {
 		fd.Notice = "appears to have " + fd.Notice
 	}
 	if r.MayBeDrill {
@@ -88,7 +89,7 @@ func (p movedGroup) Finding() *finding.Finding {
 		if p.isStillSynced {
 			fd.Notice += ", where its members block group offset sync"
 		}
-	case r.Assigned.Home == residence.OnTarget:
+	case r.Assigned.Home == standing.OnTarget:
 		fd.Cause = fmt.Sprintf("the group has moved: %s, and it has reached offset %d there", r.Describe(f), targetOffset)
 	default:
 		when := flow.FormatTimeAgo(f.Model.SnapshotEndMs, row.TargetCommit().OrZero().Time)
@@ -114,7 +115,7 @@ func (p movedGroup) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 		fixes = append(fixes, excludeGroupsFix(f, rows, text))
 	}
 	fixes = append(fixes, failBackFix(f, rows))
-	isSettled := func(row flow.GroupPartition) bool { return !residence.Of(f, row.Group).MayBeDrill }
+	isSettled := func(row flow.GroupPartition) bool { return !standing.GroupOf(f, row.Group).MayBeDrill }
 	if drilled := slices.DeleteFunc(slices.Clone(rows), isSettled); len(drilled) > 0 && !p.row.ActiveOnTarget() {
 		fixes = append(fixes, repair.RewindFix(f, drilled))
 	}

@@ -42,7 +42,7 @@ func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	_, _, _, isBehind := row.CompareTargetWithCheckpoint()
-	dependsOnSync := isBehind || awaitsFirstCheckpoint(row) || willFallBehind(row) && residence.HasNoOtherWriter(row)
+	dependsOnSync := isBehind || awaitsFirstCheckpoint(row) || willFallBehind(row) && standing.UpkeepOf(row.Flow, row.Group).HasNoWriter
 	// If a tool has set offsets, and false is written into the setting, the operator may well keep them current in that way.
 	if dependsOnSync || setting.Default && willFallBehind(row) {
 		return unsyncedOffset{row: row, setting: setting, dependsOnSync: dependsOnSync}
@@ -115,7 +115,7 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 	switch reverse := f.ReverseFlow(); {
 	case predatesGroupOffsetSync(f):
 		fd.Cause = "MirrorMaker 2 before 2.7.0 has no group offset sync (KIP-545)"
-	case reverse != nil && !residence.MayLiveOnSource(f, row.Group):
+	case reverse != nil && !standing.GroupOf(f, row.Group).MayLiveOnSource:
 		// Group offset sync in one direction only is the usual active/standby setup.
 		fd.Severity = finding.Info
 		fd.Cause += ". The group does not live on " + f.Source
@@ -173,7 +173,7 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 
 // mayBeServedByAnother reports whether follow, or another writer, may advance the offset in MirrorMaker 2's place.
 func mayBeServedByAnother(row flow.GroupPartition) bool {
-	return offsetbounds.MayCatchUp(row) || links.HasCurrentOffset(row) && !residence.HasNoOtherWriter(row)
+	return offsetbounds.MayCatchUp(row) || links.HasCurrentOffset(row) && !standing.UpkeepOf(row.Flow, row.Group).HasNoWriter
 }
 
 func oppositeFlowSyncs(f *flow.Flow) bool {
@@ -188,7 +188,7 @@ func declareOrSyncFixes(f *flow.Flow) []repair.Fix {
 		return []repair.Fix{declare, {Mode: mm2.ModeKafka, Text: "If groups must fail over, diagnose all groups for the settings."}}
 	}
 	isAtHome := func(row flow.GroupPartition) bool {
-		return row.KnownToPassCheckpointFilters() && residence.MayLiveOnSource(f, row.Group)
+		return row.KnownToPassCheckpointFilters() && standing.GroupOf(f, row.Group).MayLiveOnSource
 	}
 	residents := groupsOf(lists.Filter(f.GroupPartitions, isAtHome))
 	if len(residents) == 0 {

@@ -30,7 +30,7 @@ func findGroupsWithoutStandby(f *flow.Flow) check.Problem {
 			continue
 		}
 		p.flow, p.groups = f, append(p.groups, id)
-		p.homes = sorted.Set(append(p.homes, residence.ElsewhereOf(f, id).Homes...))
+		p.homes = sorted.Set(append(p.homes, standing.GroupOf(f, id).Elsewhere.Homes...))
 	}
 	if p.flow == nil {
 		return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
@@ -26,7 +27,7 @@ var otherTopic = check.Check{
 func findUnprefixedSubscription(row flow.GroupPartition) check.Problem {
 	topic, ok := residence.UnprefixedTopicConsumed(row)
 	// After a failback, the group keeps the commits of its time on the target.
-	if !ok || !row.ActiveOnTarget() && residence.HasReturnedToSource(row.Flow, row.Group) {
+	if !ok || !row.ActiveOnTarget() && standing.GroupOf(row.Flow, row.Group).HasReturned {
 		return nil
 	}
 	return unprefixedSubscription{row: row, consumedTopic: topic}
@@ -88,7 +89,7 @@ func (p unprefixedSubscription) Fixes(check.MergedFinding) []repair.Fix {
 	stopTest.Text = fmt.Sprintf("If the consumers on %s are a test, stop them or give them a group ID of their own: under this "+
 		"one, a failover would skip what they read. For the move itself: %s", f.Target, text)
 	stopTest.Effects = repair.OnGroups(gate.Stop, f.Target, row.Group)
-	if residence.MayBeLeft(f) || residence.Of(f, row.Group).MayBelongOnTarget() {
+	if residence.MayBeLeft(f) || standing.GroupOf(f, row.Group).MayBelongOnTarget() {
 		// The gate may put the stop under a condition, and real consumers need the subscription all the same.
 		return []repair.Fix{subscribe[0], stopTest}
 	}

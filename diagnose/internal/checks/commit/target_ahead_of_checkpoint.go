@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -59,7 +60,7 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 		return nil // translate and cutover do too, and the checkpoint would cause more duplicates
 	}
 	_, p.isConsumingOnSource = row.PreviousSourceOffset()
-	p.isAtHome = p.isConsumingOnSource || residence.Of(row.Flow, row.Group).IsSurelyOnSource()
+	p.isAtHome = p.isConsumingOnSource || standing.GroupOf(row.Flow, row.Group).IsSurelyOnSource()
 	return p
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -36,7 +37,7 @@ func findUnsavedBehindEarlierFeed(f *flow.Flow) check.Problem {
 	isCounted := map[kafka.TopicPartition]bool{}
 	for _, row := range f.GroupPartitions {
 		records := countBeforeFirstRecord(row)
-		if records == 0 || f.SavedGroups.Has(row.Group) || !residence.MayLiveOnSource(f, row.Group) {
+		if records == 0 || f.SavedGroups.Has(row.Group) || !standing.GroupOf(f, row.Group).MayLiveOnSource {
 			continue
 		}
 		p.topics, p.groups = append(p.topics, row.Topic), append(p.groups, row.Group)

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -46,7 +46,7 @@ func ofGroups(f *flow.Flow) (found []Sign) {
 func (g group) mayBelongToFlow() bool {
 	f, onSource, onTarget := g.flow, g.onSource.OrZero(), g.onTarget.OrZero()
 	isConsumer := onSource.UsesConsumerProtocol() && onTarget.UsesConsumerProtocol()
-	livesElsewhere := g.onSource.Absent() || slices.Contains(f.GroupsOfTarget, g.id) || residence.RunsOnBothByDesign(f, g.id)
+	livesElsewhere := g.onSource.Absent() || slices.Contains(f.GroupsOfTarget, g.id) || standing.GroupOf(f, g.id).RunsOnBothByDesign
 	// Whoever pastes some groups of the source asks about those.
 	isBystander := f.Src.Groups().Known() && g.onSource.Unknown()
 	return f.IsGroupSelected(g.id) && isConsumer && !livesElsewhere && !isBystander
@@ -150,8 +150,8 @@ func (g group) membersOnTarget() []Sign {
 // mayBeAtHomeOnTarget reports whether nothing shows the group's direction. If offsets are synced both ways, every running group has
 // members on the target of one flow.
 func (g group) mayBeAtHomeOnTarget() bool {
-	if assigned := residence.Of(g.flow, g.id).Assigned.Home; assigned != residence.HomeUnknown {
-		return assigned.Includes(residence.OnTarget)
+	if assigned := standing.GroupOf(g.flow, g.id).Assigned.Home; assigned != standing.HomeUnknown {
+		return assigned.Includes(standing.OnTarget)
 	}
 	reverse := g.flow.ReverseFlow()
 	if reverse == nil || reverse.IsGroupOffsetSyncOn() == tristate.No {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -23,7 +23,7 @@ func NotOnSource(s *situation.Situation, groups []string, f *flow.Flow) []cutove
 	}
 	var ids, feeders []string
 	for _, id := range thirdcluster.UnmovedGroups(s, groups) {
-		for _, feeder := range residence.ElsewhereOf(f, id).Feeders {
+		for _, feeder := range standing.GroupOf(f, id).Elsewhere.Feeders {
 			ids, feeders = append(ids, id), append(feeders, feeder.Name())
 		}
 	}

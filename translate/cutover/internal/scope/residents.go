@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
@@ -24,10 +24,10 @@ func IsResident(s *situation.Situation, group string) bool {
 	if f == nil {
 		return s.RunsOnBothByDesign(group)
 	}
-	if !s.ShowsHomes || !residence.IsResident(f, group, s.IsSourceLost()) {
+	if !s.ShowsHomes || !standing.GroupOf(f, group).IsResident(s.IsSourceLost()) {
 		return false
 	}
-	isAssignedThere := residence.Of(f, group).Assigned.Home.Includes(residence.OnTarget)
+	isAssignedThere := standing.GroupOf(f, group).Assigned.Home.Includes(standing.OnTarget)
 	return isAssignedThere || !thirdcluster.RunsOnlyOtherParts(s, f.Target, group, flow.LookupGroup(f.Dst, group).OrZero().Subscriptions)
 }
 

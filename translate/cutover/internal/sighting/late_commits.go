@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/situation"
@@ -31,5 +31,5 @@ func MayHaveStayed(move snapshot.UnconfirmedMove, flows history.FlowsBySource) b
 	if f == nil || activity.StatusOf(f).IsHalted() {
 		return false
 	}
-	return slices.ContainsFunc(move.Undated, func(group string) bool { return residence.MayHaveStayed(f, group) })
+	return slices.ContainsFunc(move.Undated, func(group string) bool { return standing.GroupOf(f, group).MayHaveStayed })
 }

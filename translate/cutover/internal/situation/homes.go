@@ -1,14 +1,14 @@
 package situation
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // RunsOnBothByDesign reports whether a group is known to be meant to run on both clusters at once.
 func (p *Pair) RunsOnBothByDesign(group string) bool {
 	for _, f := range p.Flows {
-		if p.ShowsHomes && residence.RunsOnBothByDesign(f, group) {
+		if p.ShowsHomes && standing.GroupOf(f, group).RunsOnBothByDesign {
 			return true
 		}
 	}
@@ -18,7 +18,7 @@ func (p *Pair) RunsOnBothByDesign(group string) bool {
 // IsAway reports whether a group runs on another cluster than its home, as in a drill.
 func (p *Pair) IsAway(group string) bool {
 	for _, f := range p.Flows {
-		if p.ShowsHomes && residence.Of(f, group).IsAway() {
+		if p.ShowsHomes && standing.GroupOf(f, group).IsAway() {
 			return true
 		}
 	}
@@ -30,10 +30,10 @@ func (p *Pair) IsAway(group string) bool {
 func (p *Pair) HomeOf(group string) string {
 	var aliases []string
 	for _, f := range p.Flows {
-		r := residence.Of(f, group)
+		r := standing.GroupOf(f, group)
 		home := r.Assigned.Home
-		mayHaveEndedDrill := r.MayBeDrill && r.Runs == residence.HomeUnknown
-		if home == residence.HomeUnknown && p.IsTwoWay && !mayHaveEndedDrill {
+		mayHaveEndedDrill := r.MayBeDrill && r.Runs == standing.HomeUnknown
+		if home == standing.HomeUnknown && p.IsTwoWay && !mayHaveEndedDrill {
 			home = r.Home
 		}
 		aliases = append(aliases, home.Alias(f))
