@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -17,8 +16,8 @@ import (
 func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 	stored, state := row.TargetCommit().Get()
 	end, isEndKnown := row.TargetLogEndOffset()
-	if name, yes := residence.UnprefixedTopicConsumed(row); yes {
-		return failoverToWrongTopic(row, name)
+	if standing.RowOf(row).ReadsOwnTopic {
+		return failoverToWrongTopic(row, row.Topic)
 	}
 	if state == snapshot.Unknown {
 		return unknownFailover("committed.target", row.TargetCommit().Reason())
@@ -45,7 +44,7 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		out.Why = fmt.Sprintf("offset %d is below the log start offset of %s-%d",
 			stored.Offset, row.TargetTopicName, row.Part)
 	default:
-		out.TargetOffset, out.Moved = &stored.Offset, residence.HasMoved(row)
+		out.TargetOffset, out.Moved = &stored.Offset, standing.RowOf(row).Progress == standing.Moved
 		if sourceOffset, sourceState := row.SourceOffset().Get(); sourceState == snapshot.Known && sourceOffset >= 0 {
 			bounds := offsetbounds.Of(row, sourceOffset)
 			out.Duplicates = bounds.DuplicatesIfResumedAt(stored.Offset)
@@ -75,8 +74,7 @@ func hasOnlyIdleMembers(row flow.GroupPartition) bool {
 	if !row.TargetCommit().Absent() || row.SourceOffset().ValueOr(-1) < 0 {
 		return false
 	}
-	_, consumesOtherTopic := residence.UnprefixedTopicConsumed(row)
-	return !consumesOtherTopic
+	return !standing.RowOf(row).ReadsOwnTopic
 }
 
 // failoverToWrongTopic returns the prediction for a group that consumes another topic on the target than the

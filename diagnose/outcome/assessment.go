@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -125,7 +125,7 @@ func assessFilters(row flow.GroupPartition) (Assessment, bool) {
 		return excludedOnPurpose(decision.ExclusionReason("group id")), true
 	}
 	if decision := row.TopicFilterDecision(); decision.Known && !decision.Passes {
-		if !residence.IsTopicExcludedOnPurpose(row) {
+		if standing.RowOf(row).Exclusion != standing.ExcludedOnPurpose {
 			return blockedAt(finding.StageReplication, decision.ExclusionReason("topic name")), true
 		}
 		return excludedOnPurpose(decision.ExclusionReason("topic name")), true

@@ -92,8 +92,8 @@ func (d deployment) addFeeders(g *finding.GroupOutcome, feeders []*flow.Flow) {
 
 func (d deployment) addDetours(f *flow.Flow, g *finding.GroupOutcome) {
 	for _, row := range f.PartitionsOfGroup(g.Group) {
-		detour, exists := residence.DetourOf(row)
-		if !exists {
+		detour := standing.RowOf(row).Detour
+		if detour == nil {
 			continue
 		}
 		key := groupInFlow{detour.Row.Flow, g.Group}

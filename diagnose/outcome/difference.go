@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -28,7 +28,7 @@ func SplitDifference(row flow.GroupPartition) []finding.DifferencePart {
 // followsCheckpoints reports whether the target commit may be the checkpoint, or an earlier one.
 func followsCheckpoints(row flow.GroupPartition) bool {
 	checkpoint, exists := row.Checkpoint().Value()
-	return exists && row.TargetOffset().OrZero() <= checkpoint.Downstream && !residence.WasConsumedOnTarget(row)
+	return exists && row.TargetOffset().OrZero() <= checkpoint.Downstream && !standing.RowOf(row).WasConsumedOnTarget()
 }
 
 func splitOtherCommit(row flow.GroupPartition, source, target int64) []finding.DifferencePart {

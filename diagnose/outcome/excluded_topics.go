@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -31,10 +31,10 @@ func LacksTopic(row flow.GroupPartition) bool {
 // isKeptOffTarget reports whether the group would need the partition after a failover, and the topic filter excludes it.
 func isKeptOffTarget(row flow.GroupPartition) bool {
 	f := row.Flow
-	if row.Part < 0 || !residence.IsTopicExcludedOnPurpose(row) || row.GroupFilterDecision().IsExcluded() {
+	if row.Part < 0 || standing.RowOf(row).Exclusion != standing.ExcludedOnPurpose || row.GroupFilterDecision().IsExcluded() {
 		return false
 	}
-	return row.SourceOffset().ValueOr(-1) >= 0 && NeedsReplica(row) && !residence.HasLeftSource(row) && !syncsNoOffsets(f)
+	return row.SourceOffset().ValueOr(-1) >= 0 && NeedsReplica(row) && !standing.RowOf(row).HasLeftSource && !syncsNoOffsets(f)
 }
 
 // addSourceFacts adds what the partitions' results do not show. A group that lacks a topic does not resume correctly,

@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -65,8 +64,8 @@ func computeFailover(row flow.GroupPartition) Prediction {
 	if unreplicated := activity.CountStoppedByFilter(row); unreplicated != nil {
 		return failoverAfterExclusion(row, sourceOffset, unreplicated)
 	}
-	if residence.IsHandedOverUnjudged(row) {
-		why := fmt.Sprintf("%s has left %s to %s", row.Flow.Name(), row.Topic, flow.RouteName(residence.HandoverOf(row).Route))
+	if standing.RowOf(row).Exclusion == standing.HandedOverUnjudged {
+		why := fmt.Sprintf("%s has left %s to %s", row.Flow.Name(), row.Topic, flow.RouteName(standing.RowOf(row).Handover.Route))
 		return Prediction{Outcome: finding.OutcomeUnknown, ResumePoint: finding.ResumePoint{Why: why}}
 	}
 	hasTestConsumers := row.Flow.Drills.On(row.Flow.Target, row.Group).IsUnderWay() // their progress is not the group's
@@ -189,7 +188,7 @@ func exclusionReason(row flow.GroupPartition) (why string, yes bool) {
 	if d := row.GroupFilterDecision(); d.Known && !d.Passes {
 		return d.ExclusionReason("group id"), true
 	}
-	if residence.IsTopicExcludedOnPurpose(row) {
+	if standing.RowOf(row).Exclusion == standing.ExcludedOnPurpose {
 		return row.TopicFilterDecision().ExclusionReason("topic name"), true
 	}
 	switch u, st := row.SourceOffset().Get(); {

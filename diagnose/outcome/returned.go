@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -115,7 +115,7 @@ const followedMs = 30_000
 func isKeptCurrent(row flow.GroupPartition) bool {
 	commit := row.TargetCommit().OrZero()
 	isRecent := commit.Time > 0 && row.Flow.Model.SnapshotStartMs-commit.Time <= followedMs
-	return isRecent && !residence.WasConsumedOnTarget(row)
+	return isRecent && !standing.RowOf(row).WasConsumedOnTarget()
 }
 
 // resumeThroughCutover returns where the state file would start the group, or nil if that does not protect it.

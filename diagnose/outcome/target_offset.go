@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -22,7 +21,7 @@ func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snaps
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	bounds := offsetbounds.Of(row, sourceOffset)
 	isResetOnSource := sourceOffset < row.SourcePartition().OrZero().Start.OrZero()
-	if deleted.Max > 0 && (isResetOnSource || residence.HasMoved(row)) { // its source offset is not where it would go on
+	if deleted.Max > 0 && (isResetOnSource || standing.RowOf(row).Progress == standing.Moved) { // its source offset is not where it would go on
 		deleted = loss.Count{}
 	}
 	lag := activity.Progress(row).Waiting
@@ -132,7 +131,7 @@ func judgeOffsetInRange(
 	if due > targetOffset && !isLeftUncommitted(row, targetOffset) {
 		out.DuplicatesAfterSync = bounds.DuplicatesIfResumedAt(due)
 	}
-	if residence.HasMoved(row) {
+	if standing.RowOf(row).Progress == standing.Moved {
 		out.Outcome = finding.OutcomeResumes
 		out.Moved = true
 		out.Why = "its own consumers committed this offset on " + f.Target
@@ -146,7 +145,7 @@ func judgeOffsetInRange(
 		out.Skipped = finding.CountBetween(0, *out.Skipped.Max)
 		out.setUndetermined("committed.target", fmt.Sprintf("it has run on %s, and skips %s that only %[1]s has, unless it has read them there",
 			f.Target, out.Obstacle.Skipped.WithNoun("record")))
-	case !out.Skipped.IsZeroCount() && residence.MayHaveMoved(row):
+	case !out.Skipped.IsZeroCount() && standing.RowOf(row).Progress == standing.MayHaveMoved:
 		out.setUndetermined("committed.target", explainPossibleMove(row, targetOffset))
 	case out.Skipped.Min > 0 && syncsPredateSourceTopic(row):
 		why := fmt.Sprintf("the offset syncs of %s-%d refer to records that no longer exist on %s, "+
@@ -197,7 +196,7 @@ func (p *Prediction) setPassedOver(passed offsetbounds.PassedOver) {
 // explainPossibleMove says why the target offset of a group that has had members on the target cannot be judged: the
 // group may have moved there for good, or may have run there only for a failover drill.
 func explainPossibleMove(row flow.GroupPartition, targetOffset int64) string {
-	if residence.WasConsumedOnTarget(row) {
+	if standing.RowOf(row).WasConsumedOnTarget() {
 		return fmt.Sprintf("its own consumers committed offset %d on %s, which is correct if the group has moved, "+
 			"but may skip records if that was a drill", targetOffset, row.Flow.Target)
 	}
@@ -249,7 +248,7 @@ func IsExcusedByCompaction(row flow.GroupPartition) bool {
 	// A rewind on the source leaves a checkpoint for the new commit, and a target commit that is older (or has no known time).
 	mayPredateRewind := checkpoint.Upstream == bounds.SourceOffset && row.TargetCommit().OrZero().Time <= checkpoint.Time
 	mayBeFromCheckpoint := hasCheckpoint && (offset <= checkpoint.Downstream || bounds.IsJustAfterSync(offset) || mayPredateRewind)
-	mayBeExact := !mayBeFromCheckpoint && !residence.WasConsumedOnTarget(row)
+	mayBeExact := !mayBeFromCheckpoint && !standing.RowOf(row).WasConsumedOnTarget()
 	return mayBeExact || bounds.SkippedIfResumedAt(offset).IsZeroCount()
 }
 

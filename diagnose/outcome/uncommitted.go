@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
@@ -154,7 +153,7 @@ func startWithoutCommit(row flow.GroupPartition, onSource snapshot.Partition) un
 	if p.Source != nil && p.Start().Effect == uncommitted.MaySkip {
 		passed := offsetbounds.Of(row, p.Source.Start).SkippedIfResumedAt(p.Offset)
 		p.Passed = &loss.Count{Min: passed.Min, Max: *passed.Max}
-		isFromDrill := residence.TargetAuthor(row).Is(committer.Consumer)
+		isFromDrill := standing.RowOf(row).Author.Is(committer.Consumer)
 		p.MayHaveExpired = !isFromDrill && offsetbounds.MayHaveExpired(row.Flow, row.Group, kafka.TopicPartition{Topic: row.Topic, Partition: row.Part})
 	}
 	return p.Start()
@@ -172,7 +171,7 @@ func logOf(p snapshot.Partition) *proof.Range {
 // progress of its real consumers.
 func isJudgedAsStandby(row flow.GroupPartition) bool {
 	f, filter := row.Flow, row.GroupFilterDecision()
-	isExcluded := filter.Known && !filter.Passes || residence.IsTopicExcludedOnPurpose(row)
+	isExcluded := filter.Known && !filter.Passes || standing.RowOf(row).Exclusion == standing.ExcludedOnPurpose
 	if isExcluded || standing.ScopeOf(f.Model).IsForMove || syncsNoOffsets(f) || row.TargetGroup().Unknown() {
 		return false
 	}
@@ -180,7 +179,7 @@ func isJudgedAsStandby(row flow.GroupPartition) bool {
 	if !r.Target.IsStandby() || r.MayBelongOnTarget() || r.Home.Includes(standing.OnTarget) {
 		return false
 	}
-	wasUsedOnTarget := row.HasRunOnTarget() || residence.TargetAuthor(row).Is(committer.Consumer)
+	wasUsedOnTarget := row.HasRunOnTarget() || standing.RowOf(row).Author.Is(committer.Consumer)
 	return r.Home == standing.OnSource || !wasUsedOnTarget
 }
 

@@ -104,7 +104,7 @@ func RewindFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
 		}
 	}
 	fix := Fix{Mode: mm2.ModeKafka, Text: rewindText(f, rows), Steps: SetExactOffsetsSteps(f, all, "--allow-rewind")}
-	if !slices.ContainsFunc(rows, residence.MayBeRealProgress) {
+	if !slices.ContainsFunc(rows, mayBeRealProgress) {
 		fix.rewound = rows
 	}
 	return fix
@@ -113,7 +113,7 @@ func RewindFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
 func rewindText(f *flow.Flow, rows []flow.GroupPartition) string {
 	groups := distinct(rows, groupOfRow)
 	whom := flow.JoinTruncated(groups, 3) + " on " + f.Target
-	getsCondition := slices.ContainsFunc(rows, residence.MayBeRealProgress) // from the gate
+	getsCondition := slices.ContainsFunc(rows, mayBeRealProgress) // from the gate
 	if !getsCondition && slices.ContainsFunc(groups, func(group string) bool { return !standing.GroupOf(f, group).IsSurelyOnSource() }) {
 		return fmt.Sprintf("If the offsets on %s are the real progress, rewind %s.", f.Source, whom)
 	}
@@ -124,7 +124,7 @@ func rewindText(f *flow.Flow, rows []flow.GroupPartition) string {
 func mayBeHarmedByRewind(row flow.GroupPartition) bool {
 	sourceOffset := row.SourceOffset().ValueOr(-1)
 	isInSourceLog := sourceOffset >= row.SourcePartition().OrZero().Start.OrZero() && sourceOffset <= offsetbounds.SourceEndOrUnbounded(row)
-	if !isInSourceLog || !row.TargetOffset().Known() || !row.TargetPartition().Known() || residence.MayBeRealProgress(row) {
+	if !isInSourceLog || !row.TargetOffset().Known() || !row.TargetPartition().Known() || standing.RowOf(row).MayBeRealProgress {
 		return true
 	}
 	wouldBeRaisedAgain := row.Checkpoint().OrZero().Upstream > sourceOffset || keepsWrongCheckpoint(row)
@@ -189,3 +189,5 @@ func CatchUpOrRewindFixes(f *flow.Flow, rows []flow.GroupPartition) []Fix {
 		"A rewind on %s would not last, since group offset sync commits the old checkpoint again.", f.Source, f.Target)
 	return WithHomeFirst(rows, append(KafkaFix(text, 0), BypassCheckpointsFix(f, rows, SetExactOffsetsSteps(f, rows, "--allow-rewind")...)))
 }
+
+func mayBeRealProgress(row flow.GroupPartition) bool { return standing.RowOf(row).MayBeRealProgress }

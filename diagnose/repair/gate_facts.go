@@ -118,6 +118,6 @@ func (m *flowModel) isDerivedTopic(topic gate.Object) bool {
 }
 
 func (m *flowModel) mayHaveProgressOnTarget(group string) bool {
-	isProgress := func(row flow.GroupPartition) bool { return row.Group == group && residence.MayBeRealProgress(row) }
+	isProgress := func(row flow.GroupPartition) bool { return row.Group == group && standing.RowOf(row).MayBeRealProgress }
 	return standing.GroupOf(m.Flow, group).MayBelongOnTarget() && slices.ContainsFunc(m.GroupPartitions, isProgress)
 }

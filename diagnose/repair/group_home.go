@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -15,7 +14,7 @@ import (
 // WithHomeFirst takes fixes that begin by stopping or rewinding groups on the target. If that may hit a group that has moved
 // there, it puts a fix before them that settles where the group lives, and makes the next one depend on the answer.
 func WithHomeFirst(rows []flow.GroupPartition, fixes []Fix) []Fix {
-	i := slices.IndexFunc(rows, residence.MayBeRealProgress)
+	i := slices.IndexFunc(rows, mayBeRealProgress)
 	if i < 0 {
 		return fixes
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -44,7 +44,7 @@ func setStates(c *finding.Chain, row flow.GroupPartition, faults Faults) {
 	f, decision := row.Flow, outcome.Decide(row)
 	isExcluded := !row.PassesCheckpointFilters().ValueOr(true)
 	hasNoWriter := f.IsGroupOffsetSyncOn() == tristate.No && !offsetbounds.KeepsUp(row)
-	isUnsynced := isExcluded || hasNoWriter || row.ActiveOnTarget() || residence.HasMoved(row)
+	isUnsynced := isExcluded || hasNoWriter || row.ActiveOnTarget() || standing.RowOf(row).Progress == standing.Moved
 	mayBeStopped := activity.StatusOf(f).SignOfStop() != "" || activity.IsSilent(f) && !f.Model.IsFromPaste()
 	isHeldUp := false
 	for _, link := range []renewedLink{

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -110,7 +110,7 @@ func authorNote(row flow.GroupPartition, link finding.Link) string {
 	switch {
 	case link.Lag != nil && *link.Lag < 0:
 		return ""
-	case residence.WasConsumedOnTarget(row):
+	case standing.RowOf(row).WasConsumedOnTarget():
 		return "by a consumer"
 	case row.Checkpoint().Known() && row.TargetOffset().OrZero() > row.Checkpoint().OrZero().Downstream:
 		return "above checkpoint"
@@ -189,7 +189,7 @@ func whyUncommitted(row flow.GroupPartition, state finding.LinkState, faults Fau
 
 func describeOtherCommit(row flow.GroupPartition, behind int64) string {
 	f := row.Flow
-	switch isOfConsumer := residence.WasConsumedOnTarget(row); {
+	switch isOfConsumer := standing.RowOf(row).WasConsumedOnTarget(); {
 	case isOfConsumer && behind < 0 && outcome.Predict(row).Moved && outcome.Predict(row).Skipped.IsUnknown():
 		return "consumed on " + f.Target + "; unclear from which offset"
 	case isOfConsumer && behind < 0:

@@ -13,7 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -120,7 +119,7 @@ func (d *detector) checkExpectedGroup(f *flow.Flow, group string, runsOnSource b
 		g := f.Src.Group(group)
 		isUnread := g != nil && g.UsesConsumerProtocol() && !g.IsShareOrStreams() && g.Offsets.Unknown()
 		mayPass := func(row flow.GroupPartition) bool {
-			return row.PassesCheckpointFilters().ValueOr(true) || residence.LacksOnlyCheckpoints(row) // MM2D-204 reports the latter
+			return row.PassesCheckpointFilters().ValueOr(true) || standing.RowOf(row).Exclusion == standing.LacksOnlyCheckpoints // MM2D-204 reports the latter
 		}
 		return isUnread || slices.ContainsFunc(f.PartitionsOfGroup(group), mayPass)
 	}

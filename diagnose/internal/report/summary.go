@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -177,7 +178,7 @@ func nameExclusions(s *finding.Summary, b *body, topics, groups []string) {
 func topicsExcludedOnPurpose(model *flow.Model) (topics []string) {
 	for _, f := range model.Flows {
 		for _, row := range f.GroupPartitions {
-			if row.Part >= 0 && residence.IsTopicExcludedOnPurpose(row) && !comesFromTarget(row) {
+			if row.Part >= 0 && standing.RowOf(row).Exclusion == standing.ExcludedOnPurpose && !comesFromTarget(row) {
 				topics = append(topics, row.Topic)
 			}
 		}

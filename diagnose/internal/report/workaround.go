@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -46,7 +46,7 @@ func translateWorkaround(rows []causes.Row) *finding.FixStep {
 		review = "Review the plan, which says whether to stop MirrorMaker 2 first:"
 	}
 	// Without --allow-rewind, translate explains the choice for a group that may have consumed on the target.
-	if lowers && !slices.ContainsFunc(rows, func(j causes.Row) bool { return residence.MayBeRealProgress(j.Partition) }) {
+	if lowers && !slices.ContainsFunc(rows, func(j causes.Row) bool { return standing.RowOf(j.Partition).MayBeRealProgress }) {
 		command += " --allow-rewind"
 	}
 	return &finding.FixStep{
@@ -66,7 +66,7 @@ func groupsThatNeedRewind(rows []causes.Row) map[string]bool {
 		}
 	}
 	for i := range rows {
-		if row := rows[i].Partition; groups[row.Group] && (row.ActiveOnTarget() || residence.MayBeRealProgress(row)) {
+		if row := rows[i].Partition; groups[row.Group] && (row.ActiveOnTarget() || standing.RowOf(row).MayBeRealProgress) {
 			delete(groups, row.Group)
 		}
 	}

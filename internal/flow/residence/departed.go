@@ -36,8 +36,7 @@ func HasFinishedMove(f *flow.Flow, group string) bool {
 // ignoresRemoteTopic reports whether the group's members on the target read a topic of that cluster instead of the replica.
 func ignoresRemoteTopic(f *flow.Flow, group string) bool {
 	return slices.ContainsFunc(f.SourceRowsOf(group), func(row flow.GroupPartition) bool {
-		_, readsOwnTopic := UnprefixedTopicConsumed(row)
-		return readsOwnTopic && row.ActiveOnTarget()
+		return ReadsOwnTopic(row) && row.ActiveOnTarget()
 	})
 }
 

@@ -17,15 +17,15 @@ type Detour struct {
 	LacksOffset, IsSaved bool
 }
 
-// DetourOf takes a partition on a group's home. It returns false if the flow itself replicates that, or no other does.
-func DetourOf(row flow.GroupPartition) (Detour, bool) {
+// DetourOf takes a partition on a group's home. It returns nil if the flow itself replicates that, or no other does.
+func DetourOf(row flow.GroupPartition) *Detour {
 	f, model := row.Flow, row.Flow.Model
 	if row.Part < 0 || !model.HasThirdCluster() || f.IsReplicatedTopic(row.Topic) {
-		return Detour{}, false
+		return nil
 	}
 	// Without a flow that protects the group on its home, it has no standby, whatever records that gets.
 	if !HasStandby(model, f.Source, row.Group) {
-		return Detour{}, false
+		return nil
 	}
 	for _, other := range model.FlowsInto(f.Target) {
 		original, isReplica := other.SourceTopicOf(row.Topic)
@@ -38,10 +38,10 @@ func DetourOf(row flow.GroupPartition) (Detour, bool) {
 			d := Detour{Row: former, ConsumedSince: consumedSince(former, row)}
 			d.LacksOffset = former.TargetOffset().Absent() && !former.SourcePartition().OrZero().IsEmpty()
 			d.IsSaved = d.LacksOffset && offsetbounds.HasFreshState(f)
-			return d, true
+			return &d
 		}
 	}
-	return Detour{}, false
+	return nil
 }
 
 // consumedSince takes one partition's rows on the former home and on the present one.

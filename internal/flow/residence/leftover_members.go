@@ -66,6 +66,6 @@ func mayHaveLeftSource(row flow.GroupPartition) bool {
 	hasCommitted := hasAdvanced || commit.Time > row.Flow.Model.SnapshotStartMs-LeftoverMembersMs
 	hasNewLeader := row.SourcePartition().OrZero().LeaderEpoch.OrZero() > max(0, commit.LeaderEpoch)
 	// After a recorded failover, members beside stopped consumers on the target are what disputes it.
-	hasStoppedOnTarget := !HasRecordedFailover(row.Flow) && WasConsumedOnTarget(row) && mayHaveConsumedLastOnTarget(row)
+	hasStoppedOnTarget := !HasRecordedFailover(row.Flow) && wasConsumedOnTarget(row) && mayHaveConsumedLastOnTarget(row)
 	return !hasCommitted && (hasNewLeader || row.ActiveOnTarget() || hasStoppedOnTarget)
 }

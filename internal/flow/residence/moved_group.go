@@ -3,19 +3,10 @@ package residence
 import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
-
-// HasMoved reports whether the group has left the source and continued to consume this partition on the target. Its
-// offset on the target then reflects its own progress there, and is not a translation of its source offset.
-func HasMoved(row flow.GroupPartition) bool { return Moved(row) == tristate.Yes }
-
-// MayHaveMoved reports whether the group may have moved to the target and then stopped, while nothing shows who
-// committed there, or on which cluster it consumed last.
-func MayHaveMoved(row flow.GroupPartition) bool { return Moved(row) == tristate.Unknown }
 
 var blockingGroupsCache flow.Cache[map[string]bool]
 
@@ -54,8 +45,8 @@ func Moved(row flow.GroupPartition) tristate.Value {
 	})
 }
 
-// WasConsumedOnTarget reports whether one of the group's consumers is known to have committed its offset on the target.
-func WasConsumedOnTarget(row flow.GroupPartition) bool {
+// wasConsumedOnTarget reports whether one of the group's consumers is known to have committed its offset on the target.
+func wasConsumedOnTarget(row flow.GroupPartition) bool {
 	return TargetAuthor(row).Is(committer.Consumer)
 }
 
@@ -85,23 +76,6 @@ func continuedFromCheckpoint(row flow.GroupPartition) bool {
 		return false
 	}
 	return row.TargetOffset().ValueOr(-1) > checkpoint.Downstream && checkpoint.Upstream <= row.SourceOffset().ValueOr(-1)
-}
-
-// IsTopicExcludedOnPurpose reports whether the topic filter excludes the topic, and nothing suggests a mistake.
-func IsTopicExcludedOnPurpose(row flow.GroupPartition) bool {
-	if !row.TopicFilterDecision().IsExcluded() {
-		return false
-	}
-	return !row.IsExcludedUnintentionally() && activity.CountStoppedByFilter(row) == nil && !LacksOnlyCheckpoints(row) &&
-		!IsHandedOverUnjudged(row)
-}
-
-// LacksOnlyCheckpoints reports whether the source connector replicates the topic, the checkpoint connector excludes it, and the
-// group may still need an offset for it.
-func LacksOnlyCheckpoints(row flow.GroupPartition) bool {
-	f := row.Flow
-	isExcludedAlone := row.TopicFilterDecision().IsExcluded() && f.SourceTopicFilterDecision(row.Topic).IsIncluded()
-	return isExcludedAlone && !row.TargetTopic().Absent() && row.GroupFilterDecision().IsIncluded() && !HasLeftSource(row)
 }
 
 // HasLeftSource reports whether the group is idle on the source, and runs on the target or was placed there.

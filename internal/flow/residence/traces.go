@@ -56,7 +56,7 @@ func isOnlySyncedToSource(f *flow.Flow, group string) bool {
 
 // hasTracesOfMove reports whether the offsets of a group that is stopped on both clusters show a move to the target.
 func hasTracesOfMove(f *flow.Flow, group string, rows []flow.GroupPartition) bool {
-	if slices.ContainsFunc(rows, HasMoved) {
+	if slices.ContainsFunc(rows, func(row flow.GroupPartition) bool { return Moved(row) == tristate.Yes }) {
 		return true
 	}
 	if !f.IsExcludedByUser(group) || slices.ContainsFunc(rows, isLeftBehindOnTarget) {
@@ -65,10 +65,10 @@ func hasTracesOfMove(f *flow.Flow, group string, rows []flow.GroupPartition) boo
 	return slices.ContainsFunc(rows, func(row flow.GroupPartition) bool {
 		if row.TargetTopicName == row.Topic {
 			// With one name on both clusters, a failback leaves the same traces.
-			return WasConsumedOnTarget(row) && !activity.MayBeReplicatedBack(f, row.Topic)
+			return wasConsumedOnTarget(row) && !activity.MayBeReplicatedBack(f, row.Topic)
 		}
 		// MirrorMaker 2 commits only in the remote topic. A move also sets an offset in the target's own topic.
 		hasBothOffsets := row.TargetOffset().Known() && flow.FindCommit(row.ListedOnTarget(), row.Topic, row.Part) != nil
-		return WasConsumedOnTarget(row) || hasBothOffsets
+		return wasConsumedOnTarget(row) || hasBothOffsets
 	})
 }

@@ -8,31 +8,31 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// UnprefixedTopicConsumed detects a group that consumes "orders" on the target instead of the remote topic "a.orders",
-// or did so when it last ran there. It returns the name of the topic that the group consumes.
-func UnprefixedTopicConsumed(row flow.GroupPartition) (name string, yes bool) {
+// ReadsOwnTopic detects a group that consumes "orders" on the target instead of the remote topic "a.orders",
+// or did so when it last ran there.
+func ReadsOwnTopic(row flow.GroupPartition) bool {
 	f, subscriptions := row.Flow, row.TargetGroup().OrZero().Subscriptions
 	// A consumer that works off a backlog in one topic may not commit in the other for a long time.
 	if row.TargetTopicName == row.Topic || slices.Contains(subscriptions, row.TargetTopicName) {
-		return "", false
+		return false
 	}
 	// In an empty topic, librdkafka commits nothing, and the Java client commits offset 0 without a leader epoch.
 	if slices.Contains(subscriptions, row.Topic) && onlySourceHasRecords(row) {
-		return row.Topic, true
+		return true
 	}
 	unprefixed := flow.FindCommit(row.ListedOnTarget(), row.Topic, row.Part)
 	if unprefixed == nil {
-		return "", false
+		return false
 	}
 	// Pasted CLI output does not show who committed. With such input, a group is taken to consume the unprefixed
 	// topic if it is active and has no offset in the remote topic.
 	ignoresRemoteTopic := f.Model.IsFromPaste() && row.ActiveOnTarget() && row.TargetOffset().Absent()
 	if ignoresRemoteTopic || hasTriedEmptyTopic(row, *unprefixed) {
-		return row.Topic, true
+		return true
 	}
 	end, isKnown := row.TargetLogEndOffset()
 	hasUnconsumedRecords := isKnown && end > max(0, row.TargetOffset().OrZero())
-	return row.Topic, hasUnconsumedRecords && consumesOnlyOwnTopic(row, *unprefixed)
+	return hasUnconsumedRecords && consumesOnlyOwnTopic(row, *unprefixed)
 }
 
 func onlySourceHasRecords(row flow.GroupPartition) bool {

@@ -50,7 +50,7 @@ func streamsNeededByOtherFlows(model *flow.Model) map[stream]bool {
 	needed := map[stream]bool{}
 	for _, f := range model.Flows {
 		for _, row := range f.GroupPartitions {
-			if d, exists := residence.DetourOf(row); exists {
+			if d := residence.DetourOf(row); d != nil {
 				needed[stream{d.Row.Flow, row.Group, d.Row.Topic}] = true
 			}
 			if isJudgedAlongOtherRoute(row) {

@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -33,7 +32,7 @@ func findSkippingCheckpoint(row flow.GroupPartition) check.Problem {
 	checkpoint, exists := row.Checkpoint().Value()
 	sourceOffset := row.SourceOffset().ValueOr(-1)
 	isRetained := sourceOffset >= row.SourcePartition().OrZero().Start.OrZero()
-	if !exists || !isRetained || residence.HasLeftSource(row) || offsetbounds.KeepsUp(row) {
+	if !exists || !isRetained || standing.RowOf(row).HasLeftSource || offsetbounds.KeepsUp(row) {
 		return nil
 	}
 	isTooHigh := offsetbounds.Of(row, sourceOffset).SkippedIfResumedAt(checkpoint.Downstream).Min > 0

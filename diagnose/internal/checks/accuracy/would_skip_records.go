@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -47,7 +46,7 @@ func findSkippedRecords(row flow.GroupPartition) check.Problem {
 	evidence := skippedRecord{row: row, sourceOffset: sourceOffset, targetOffset: targetOffset, sync: skipped}
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	switch {
-	case !hasCheckpoint && (residence.HasMoved(row) || residence.MayHaveMoved(row)):
+	case !hasCheckpoint && (standing.RowOf(row).Progress != standing.Stayed):
 		return nil // the group may have failed over to the target, which its failover outcome already says
 	case !hasCheckpoint:
 		return skippingCommit{evidence}

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -29,7 +29,7 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	}
 	var excluded []flow.GroupPartition
 	for _, row := range f.PartitionsOfGroup(s.Group) {
-		if activity.CountStoppedByFilter(row) != nil || residence.IsHandedOverUnjudged(row) {
+		if activity.CountStoppedByFilter(row) != nil || standing.RowOf(row).Exclusion == standing.HandedOverUnjudged {
 			return nil // findTopicStoppedByFilter or findUnjudgedHandover reports it
 		}
 		if row.TopicFilterDecision().IsExcluded() && findLackedTopic(row) == nil {

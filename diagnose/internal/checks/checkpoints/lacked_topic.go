@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -30,7 +29,7 @@ func findLackedTopic(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	switch {
-	case residence.LacksOnlyCheckpoints(row) && row.SourceOffset().ValueOr(-1) >= 0 && outcome.LeftoverOf(row) == outcome.NoLeftover:
+	case standing.RowOf(row).Exclusion == standing.LacksOnlyCheckpoints && row.SourceOffset().ValueOr(-1) >= 0 && outcome.LeftoverOf(row) == outcome.NoLeftover:
 		return lackedByGroup{row: row, isReplicated: true}
 	case standing.ScopeOf(row.Flow.Model).IsForMove, kafka.IsRepartitionTopic(row.Topic, row.Group): // the latter is for MM2D-121
 	case outcome.LacksTopic(row) && hasTopicThatPasses(row.Flow, row.Group):
@@ -44,7 +43,7 @@ var passingCache flow.Cache[bool]
 func hasTopicThatPasses(f *flow.Flow, group string) bool {
 	return passingCache.PerGroup(f, group, func(f *flow.Flow, group string) bool {
 		return slices.ContainsFunc(f.PartitionsOfGroup(group), func(row flow.GroupPartition) bool {
-			return !row.TopicFilterDecision().IsExcluded() || residence.LacksOnlyCheckpoints(row)
+			return !row.TopicFilterDecision().IsExcluded() || standing.RowOf(row).Exclusion == standing.LacksOnlyCheckpoints
 		})
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -54,7 +54,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	if sourceOffset < row.SourcePartition().OrZero().Start.OrZero() {
 		return nil // the offset is out of range on the source too, which is not MirrorMaker 2's fault
 	}
-	if residence.HasMoved(row) || residence.MayHaveMoved(row) {
+	if standing.RowOf(row).Progress != standing.Stayed {
 		return nil // the group has, or may have, failed over; a translated offset would rewind it on the target
 	}
 	// An untranslatable offset does no harm if the group already has a target offset that skips no records, either from
@@ -194,8 +194,8 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 // isBlockedOnTarget reports whether a fault on the target would keep even a translated offset from being committed. That
 // fault has its own finding, and its fix has to come first.
 func isBlockedOnTarget(row flow.GroupPartition) bool {
-	_, readsOwnTopic := residence.UnprefixedTopicConsumed(row)
-	isBlockedByMembers := residence.HasMembersOnBoth(row) && row.Flow.IsGroupOffsetSyncOn() != tristate.No
+	readsOwnTopic := standing.RowOf(row).ReadsOwnTopic
+	isBlockedByMembers := standing.RowOf(row).HasMembersOnBoth && row.Flow.IsGroupOffsetSyncOn() != tristate.No
 	return isBlockedByMembers || readsOwnTopic && row.ActiveOnTarget() || offsetbounds.MayBeCopiedFromSource(row)
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -21,15 +20,15 @@ var handedOver = check.Check{
 // findUnjudgedHandover reports a topic that the flow has left to other flows, which are not known to protect the group. Settings
 // alone do not show that those work, and the flow's own filter is no remedy.
 func findUnjudgedHandover(row flow.GroupPartition) check.Problem {
-	if !residence.IsHandedOverUnjudged(row) {
+	if standing.RowOf(row).Exclusion != standing.HandedOverUnjudged {
 		return nil
 	}
-	return unjudgedHandover{row, residence.HandoverOf(row)}
+	return unjudgedHandover{row, standing.RowOf(row).Handover}
 }
 
 type unjudgedHandover struct {
 	row flow.GroupPartition
-	*residence.Handover
+	*standing.Handover
 }
 
 func (p unjudgedHandover) Finding() *finding.Finding {
@@ -41,7 +40,7 @@ func (p unjudgedHandover) Finding() *finding.Finding {
 		Cause:    fmt.Sprintf("%s excludes %s, and %s is set to replicate it instead. ", f.Name(), row.Topic, route),
 	}
 	switch {
-	case p.State == residence.RouteLacksGroup:
+	case p.State == standing.RouteLacksGroup:
 		fd.Kind, fd.Title = "not synced by "+p.Hop.Name(), "{group} {gets|get} no new offsets on {target}"
 		fd.Cause += fmt.Sprintf("%s does not pass on the offsets that %s commits on %s", p.Hop.Name(), row.Group, f.Source)
 		fd.Consequence = fmt.Sprintf("The group's offsets on %s no longer follow its progress.", f.Target)
@@ -63,7 +62,7 @@ func (p unjudgedHandover) Finding() *finding.Finding {
 func (p unjudgedHandover) Fixes(m check.MergedFinding) []repair.Fix {
 	f := p.row.Flow
 	text := fmt.Sprintf("Keep the exclusion, or %s gets the records twice. ", f.Target)
-	if p.State == residence.RouteLacksGroup {
+	if p.State == standing.RouteLacksGroup {
 		text += fmt.Sprintf("Look at the group offset sync of %s, and at its filters.", p.Hop.Name())
 		step := diagnosisStep(f, "see why it leaves out the group", []*flow.Flow{p.Hop}, "--group", finding.ShellQuote(p.row.Group))
 		return append(repair.KafkaFix(text, 0, step), acceptTopicsFix(f, m.GroupPartitions())...)

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -97,7 +98,7 @@ func firstExternalCommit(f *flow.Flow, group string, hasTargetMembers bool) (off
 		}
 		// If the group has no members on the target, a changed offset is weaker evidence of a consumer. It then counts
 		// only if neither an unseen checkpoint nor a translation tool can explain it.
-		if !hasTargetMembers && (mayBeFromUnseenCheckpoint(change, previous) || !residence.StandbyAuthor(row).MayBe(committer.Consumer)) {
+		if !hasTargetMembers && (mayBeFromUnseenCheckpoint(change, previous) || !standing.RowOf(row).StandbyAuthor.MayBe(committer.Consumer)) {
 			continue
 		}
 		if !first.row.IsSet() {

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -30,10 +31,10 @@ var activeOnTarget = check.Check{
 // findMembersOnTarget reports a group that has members on the target. The broker accepts commits for such a group only
 // from its members, so MirrorMaker 2 cannot update its offsets.
 func findMembersOnTarget(row flow.GroupPartition) check.Problem {
-	if !row.ActiveOnTarget() || residence.HasMoved(row) {
+	if !row.ActiveOnTarget() || standing.RowOf(row).Progress == standing.Moved {
 		return nil
 	}
-	p := membersOnTarget{row: row, runsOnBoth: residence.HasMembersOnBoth(row) && (shouldBeSynced(row) || hasReadAhead(row))}
+	p := membersOnTarget{row: row, runsOnBoth: standing.RowOf(row).HasMembersOnBoth && (shouldBeSynced(row) || hasReadAhead(row))}
 	wanted, hasWanted := offsetMM2WouldCommit(row)
 	offset, hasOffset := row.TargetOffset().Value()
 	switch f := row.Flow; {

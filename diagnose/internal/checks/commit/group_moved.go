@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -35,7 +34,7 @@ var (
 )
 
 func hasMoved(model *flow.Model, s flow.CheckSubject) bool {
-	return flow.MayPassCheckpointFilters(model, s) && residence.HasMoved(s.Row)
+	return flow.MayPassCheckpointFilters(model, s) && standing.RowOf(s.Row).Progress == standing.Moved
 }
 
 func newMovedGroup(row flow.GroupPartition) check.Problem {

@@ -76,8 +76,8 @@ func willFallBehind(row flow.GroupPartition) bool {
 	if row.Flow.Src.GroupHasMembers(row.Group) {
 		return true
 	}
-	mayHaveMoved := residence.HasMoved(row) || residence.MayHaveMoved(row)
-	hasLeft := residence.HasLeftSource(row) || mayHaveMoved || residence.MayBeLeft(row.Flow)
+	mayHaveMoved := standing.RowOf(row).Progress != standing.Stayed
+	hasLeft := standing.RowOf(row).HasLeftSource || mayHaveMoved || residence.MayBeLeft(row.Flow)
 	return !standing.ScopeOf(row.Flow.Model).IsForMove && !hasLeft && outcome.LeftoverOf(row) == outcome.NoLeftover
 }
 

@@ -103,17 +103,20 @@ var progressNotSynced = check.Check{
 
 // findUnsyncedProgress reports a group whose offset on the standby stays behind in a stream that comes there from its former home.
 func findUnsyncedProgress(row flow.GroupPartition) check.Problem {
-	detour, exists := residence.DetourOf(row)
-	isFarBehind := detour.ConsumedSince != nil && detour.ConsumedSince.Min > row.Flow.Model.MaxDuplicates()
-	if !exists || !isFarBehind && (!detour.LacksOffset || detour.IsSaved) {
+	detour := standing.RowOf(row).Detour
+	if detour == nil {
 		return nil
 	}
-	return unsyncedProgress{row: row, detour: detour}
+	isFarBehind := detour.ConsumedSince != nil && detour.ConsumedSince.Min > row.Flow.Model.MaxDuplicates()
+	if !isFarBehind && (!detour.LacksOffset || detour.IsSaved) {
+		return nil
+	}
+	return unsyncedProgress{row: row, detour: *detour}
 }
 
 type unsyncedProgress struct {
 	row    flow.GroupPartition
-	detour residence.Detour
+	detour standing.Detour
 }
 
 func (p unsyncedProgress) Finding() *finding.Finding {

@@ -25,12 +25,11 @@ var otherTopic = check.Check{
 // findUnprefixedSubscription reports a group that, on the target, subscribes to the source topic's name. The default
 // replication policy puts the records in a topic with the source's alias as a prefix.
 func findUnprefixedSubscription(row flow.GroupPartition) check.Problem {
-	topic, ok := residence.UnprefixedTopicConsumed(row)
 	// After a failback, the group keeps the commits of its time on the target.
-	if !ok || !row.ActiveOnTarget() && standing.GroupOf(row.Flow, row.Group).HasReturned {
+	if !standing.RowOf(row).ReadsOwnTopic || !row.ActiveOnTarget() && standing.GroupOf(row.Flow, row.Group).HasReturned {
 		return nil
 	}
-	return unprefixedSubscription{row: row, consumedTopic: topic}
+	return unprefixedSubscription{row: row, consumedTopic: row.Topic}
 }
 
 type unprefixedSubscription struct {

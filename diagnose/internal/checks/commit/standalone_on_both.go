@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -38,7 +38,7 @@ func findStandaloneOnBoth(f *flow.Flow, group string) check.Problem {
 			return standaloneOnTarget{row, series.Offset, series.Last, signOf(series)}
 		case series.IsOfConsumer() && series.HasEpoch: // the job has stopped on one of the clusters
 		case f.IsGroupOffsetSyncOn() == tristate.No, !hasFreshCommitWithoutMembers(row): // without the sync, a tool is expected to commit
-		case residence.TargetAuthor(row).Is(committer.EpochWriter) && isLedBySource(row):
+		case standing.RowOf(row).Author.Is(committer.EpochWriter) && isLedBySource(row):
 			return standaloneOnTarget{row, commit.Offset, commit.Time, signOfEpoch}
 		case wasJustOvertaken(row), hasRisenFromAhead(row):
 			return standaloneOnTarget{row, commit.Offset, commit.Time, "ahead of " + f.Source}
@@ -84,7 +84,7 @@ func hasFreshCommitWithoutMembers(row flow.GroupPartition) bool {
 	if !isFresh || f.Src.GroupHasRun(row.Group) || f.Dst.GroupHasRun(row.Group) || !row.KnownToPassCheckpointFilters() {
 		return false
 	}
-	author := residence.TargetAuthor(row)
+	author := standing.RowOf(row).Author
 	mayBeTranslation := author.MayBe(committer.MirrorMaker) || f.MayExtrapolate() || matchesOffsetSync(row, commit.Offset)
 	mayBeSynced := mayBeTranslation && !author.Is(committer.EpochWriter)
 	return !mayBeSynced && !offsetbounds.IsTargetOffsetProved(row) && !offsetbounds.IsTargetOffsetConfirmed(row)
@@ -94,7 +94,7 @@ func hasFreshCommitWithoutMembers(row flow.GroupPartition) bool {
 func isLedBySource(row flow.GroupPartition) bool {
 	f := row.Flow
 	hasNewCheckpoint := f.Model.SnapshotStartMs-row.CheckpointTime() <= f.CheckpointDeadlineMs()
-	return hasNewCheckpoint && !isAheadOf(row, row.SourceOffset().ValueOr(-1)) && !residence.HasMoved(row)
+	return hasNewCheckpoint && !isAheadOf(row, row.SourceOffset().ValueOr(-1)) && standing.RowOf(row).Progress != standing.Moved
 }
 
 // wasJustOvertaken reports whether the target offset is safe now, but is past the source offset of a later checkpoint. One

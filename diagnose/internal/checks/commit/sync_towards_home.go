@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -27,7 +27,7 @@ func findSyncTowardsHome(f *flow.Flow) check.Problem {
 	var rows []flow.GroupPartition
 	for _, group := range slices.Concat(f.GroupsOfTarget, f.GroupsOfBoth) {
 		row, hasCheckpoint := syncedTowardsHome(f, group)
-		if hasCheckpoint && (f.IsGroupOffsetSyncOn() == tristate.Yes || residence.TargetAuthor(row).Is(committer.MirrorMaker)) {
+		if hasCheckpoint && (f.IsGroupOffsetSyncOn() == tristate.Yes || standing.RowOf(row).Author.Is(committer.MirrorMaker)) {
 			rows = append(rows, row)
 		}
 	}

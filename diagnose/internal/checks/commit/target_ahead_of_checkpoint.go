@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -39,7 +38,7 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	if !isAbove && !predatesRewind(row, offset, checkpoint) {
 		return nil
 	}
-	if !isOffsetFrozen(row) || residence.HasMoved(row) {
+	if !isOffsetFrozen(row) || standing.RowOf(row).Progress == standing.Moved {
 		return nil
 	}
 	p := offsetAhead{
@@ -100,7 +99,7 @@ func maxExactTargetOffset(row flow.GroupPartition, targetOffset int64) int64 {
 		// the target, as in a failover drill, and have their own finding (MM2D-404).
 		return bound
 	}
-	maySkip := failover.Outcome == finding.OutcomeSkipsRecords || residence.MayHaveMoved(row)
+	maySkip := failover.Outcome == finding.OutcomeSkipsRecords || standing.RowOf(row).Progress == standing.MayHaveMoved
 	if maySkip && failover.Skipped != nil && failover.Skipped.Min > 0 {
 		bound = min(bound, targetOffset-failover.Skipped.Min)
 	}
@@ -203,11 +202,11 @@ func (p offsetAhead) describeOffset() string {
 // likelyReason says where the offset may come from. If it may be correct, the text says when.
 func (p offsetAhead) likelyReason() string {
 	row, f := p.row, p.row.Flow
-	isOwnCommit := residence.WasConsumedOnTarget(row) && !p.isBeyondLogEnd()
+	isOwnCommit := standing.RowOf(row).WasConsumedOnTarget() && !p.isBeyondLogEnd()
 	switch {
 	case isOwnCommit && p.isAtHome:
 		return "Its own consumers committed it there, as after a failback or a drill"
-	case residence.MayHaveMoved(row) && (isOwnCommit || !p.mayBeRight()), row.HasRunOnTarget() && !row.Checkpoint().Known() && !p.isAtHome:
+	case standing.RowOf(row).Progress == standing.MayHaveMoved && (isOwnCommit || !p.mayBeRight()), row.HasRunOnTarget() && !row.Checkpoint().Known() && !p.isAtHome:
 		return fmt.Sprintf("If it has moved to %s, the offset is right; after a drill, it skips records", f.Target)
 	case p.predatesRewind:
 		return fmt.Sprintf("The group was rewound on %s from at least %d to %d", f.Source, row.Checkpoint().OrZero().Upstream, row.SourceOffset().OrZero())
@@ -243,7 +242,7 @@ var otherWriterCache flow.Cache[string]
 // committed the offset, or "". This is possible only if the topic keeps its name on the target. Otherwise each flow
 // commits offsets for topics with its own prefix.
 func otherWriterHint(row flow.GroupPartition) string {
-	if row.TargetTopicName != row.Topic || residence.WasConsumedOnTarget(row) {
+	if row.TargetTopicName != row.Topic || standing.RowOf(row).WasConsumedOnTarget() {
 		return ""
 	}
 	return otherWriterCache.PerFlow(row.Flow, func(f *flow.Flow) string {

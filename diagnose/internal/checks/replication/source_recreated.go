@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 var sourceRecreated = check.Check{
@@ -36,7 +36,7 @@ func findProvenRecreatedSource(row flow.GroupPartition) check.Problem {
 // passed over, because it resumed at the offset that it had stored for the old topic.
 func findRecreatedSource(row flow.GroupPartition) check.Problem {
 	missing, why := row.MissingAfterRecreation()
-	if why == "" || residence.HasMoved(row) {
+	if why == "" || standing.RowOf(row).Progress == standing.Moved {
 		return nil
 	}
 	return recreatedSource{row: row, isProved: missing != nil || provenTopicsCache.PerFlow(row.Flow, topicsWithProvenVictim)[row.Topic]}
@@ -49,7 +49,7 @@ var provenTopicsCache flow.Cache[map[string]bool]
 func topicsWithProvenVictim(f *flow.Flow) map[string]bool {
 	topics := map[string]bool{}
 	for _, row := range f.GroupPartitions {
-		if missing, _ := row.MissingAfterRecreation(); missing != nil && row.PassesCheckpointFilters().ValueOr(true) && !residence.HasMoved(row) {
+		if missing, _ := row.MissingAfterRecreation(); missing != nil && row.PassesCheckpointFilters().ValueOr(true) && standing.RowOf(row).Progress != standing.Moved {
 			topics[row.Topic] = true
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -82,7 +82,7 @@ func (s sharedTopic) Finding() *finding.Finding {
 // Fixes gives the flow its own offset-syncs topic and deletes the wrong checkpoints, which 3.7.1+ reloads.
 func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f := s.f
-	onStandby := slices.DeleteFunc(slices.Clone(f.GroupPartitions), residence.MayBeRealProgress)
+	onStandby := slices.DeleteFunc(slices.Clone(f.GroupPartitions), mayBeRealProgress)
 	setOffsets := repair.SetExactOffsetsSteps(f, onStandby, "--allow-rewind")
 	location, text := "target", "Store the offset-syncs topic on the target (version 3.0.0 and later), or give each "+
 		"target a unique alias."
@@ -105,3 +105,5 @@ func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	)
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), steps...)
 }
+
+func mayBeRealProgress(row flow.GroupPartition) bool { return standing.RowOf(row).MayBeRealProgress }

@@ -73,7 +73,7 @@ func awaitsDiscovery(row flow.GroupPartition) bool {
 func needsCheckpoints(row flow.GroupPartition) bool {
 	f := row.Flow
 	isMeantToRun := residence.JudgesOffsets(f) && !standing.ScopeOf(f.Model).IsForMove && !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
-	hasLeft := row.ActiveOnTarget() || residence.HasMoved(row) || residence.MayHaveMoved(row)
+	hasLeft := row.ActiveOnTarget() || standing.RowOf(row).Progress != standing.Stayed
 	return isMeantToRun && row.KnownToPassCheckpointFilters() && !hasLeft && !offsetbounds.KeepsUp(row)
 }
 
