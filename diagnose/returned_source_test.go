@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -42,7 +42,7 @@ func TestStartingReturnFlowMakesNoTwoWayPair(t *testing.T) {
 			Source: "dr", Target: "prod", Mode: mm2.ModeDedicated, Moves: &snapshot.RecordedMoves{IsReturnFlow: true},
 			FileConfig: configs("true", "false"), RunningConfig: configs(storedAsEnabled, "true"),
 		}}
-		if got := residence.IsTwoWay(flow.NewModel(s).Flows[0]); got != want {
+		if got := standing.PairOf(flow.NewModel(s).Flows[0]).IsTwoWay; got != want {
 			t.Errorf("stored with enabled=%s: two-way %t", storedAsEnabled, got)
 		}
 	}

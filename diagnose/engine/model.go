@@ -25,7 +25,7 @@ func modelWithoutLeftoverMembers(s *snapshot.Snapshot, o Options) (*flow.Model, 
 			continue
 		}
 		since := "after the failover"
-		if !residence.HasRecordedFailover(f) {
+		if standing.PairOf(f).Record != standing.FailedOver {
 			since = "that are not seen to commit, and may have died with the cluster"
 		}
 		s = withEmptyGroups(s, f.Source, groups)

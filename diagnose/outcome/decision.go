@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
@@ -62,7 +62,7 @@ func (d Decision) isNewToMM2() bool {
 	if d.Assessment.MayBeStarting() && StartupUnknownReason(f) == nil {
 		return true
 	}
-	isMeantToSyncOffsets := !residence.IsRetired(f) && residence.JudgesOffsets(f)
+	isMeantToSyncOffsets := standing.Of(f).Departure.Stop != standing.Retired && standing.Of(f).Judged == standing.ByOffsets
 	return isMeantToSyncOffsets && links.AwaitsDiscovery(f, d.row.Group)
 }
 

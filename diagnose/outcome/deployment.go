@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -151,7 +150,7 @@ func outcomesWithoutStandby(model *flow.Model) (groups []finding.GroupOutcome) {
 		return nil
 	}
 	for _, f := range model.Flows {
-		for _, id := range residence.GroupsLeftWithoutStandby(f) {
+		for _, id := range standing.RosterOf(f).LeftWithoutStandby {
 			if f.Ignores(slugs.GroupWithoutStandby, id, "") {
 				continue
 			}

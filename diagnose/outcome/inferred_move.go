@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -36,13 +35,13 @@ func ApparentMoves(f *flow.Flow) (groups []string, skipped *finding.CountRange) 
 	for _, row := range f.GroupPartitions {
 		add(row.Group, Predict(row).SkippedIfTest)
 	}
-	for _, id := range residence.DepartedGroups(f) {
+	for _, id := range standing.RosterOf(f).Departed {
 		isJudgedBy := func(other *flow.Flow) bool { return len(other.PartitionsOfGroup(id)) > 0 }
 		if !slices.ContainsFunc(f.Model.Flows, isJudgedBy) {
 			add(id, skippedIfDepartureWasTest(f, id))
 		}
 	}
-	for _, id := range residence.DepartureOf(f).GroupsInQuestion() {
+	for _, id := range standing.Of(f).Departure.GroupsInQuestion() {
 		if !f.Ignores(slugs.GroupHomeUnknown, id, "") && !slices.Contains(groups, id) {
 			add(id, finding.CountAtLeast(0))
 		}

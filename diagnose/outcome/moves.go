@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
@@ -18,7 +17,7 @@ const SyncsNoOffsets = "replicates only records and syncs no offsets"
 
 // syncsNoOffsets is false for a flow that only may be a return flow, whose groups have an unknown outcome instead.
 func syncsNoOffsets(f *flow.Flow) bool {
-	return !residence.JudgesOffsets(f) && !residence.PurposeOf(f).NeedsOffsets()
+	return standing.Of(f).Judged != standing.ByOffsets && !standing.Of(f).Purpose.NeedsOffsets()
 }
 
 // isJudgedByRecords reports whether the prediction is about an offset, although the flow syncs none.
@@ -55,7 +54,7 @@ func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *findi
 // is then where groups resume when they leave that cluster, and nobody fails over to it.
 func withoutFailoversToLostSource(model *flow.Model, out []finding.GroupOutcome) []finding.GroupOutcome {
 	for _, f := range model.Flows {
-		if residence.LeadsToLostSource(f) {
+		if standing.PairOf(f).Outage == standing.OppositeSourceLost {
 			out = slices.DeleteFunc(out, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
 		}
 	}
@@ -67,8 +66,8 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 	// With two flows, each usually excludes the groups of the other.
 	isChecked := lists.SetOf(out, func(g finding.GroupOutcome) string { return g.Group })
 	for _, f := range model.Flows {
-		retirement := residence.DepartureOf(f).Retirement
-		for _, id := range residence.DepartedGroups(f) {
+		retirement := standing.Of(f).Departure.Retirement
+		for _, id := range standing.RosterOf(f).Departed {
 			if isOnlyDeclared := retirement != nil && slices.Contains(retirement.GroupsWithoutOffsets, id); isChecked[id] || isOnlyDeclared {
 				continue
 			}

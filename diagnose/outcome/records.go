@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
@@ -133,7 +133,7 @@ func arrivalState(f *flow.Flow, a finding.RecordArrival) (finding.ArrivalState, 
 		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtMayBeDown}
 	case f.Model.IsFromPaste():
 		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtPastedOutput}
-	case residence.PurposeOf(f).IsOptedOutOfOffsets() && !activity.IsSeenToRun(f) && (a.LagRecords.OrZero() > 0 || activity.IsSilent(f)):
+	case standing.Of(f).Role == standing.ForRecords && !activity.IsSeenToRun(f) && (a.LagRecords.OrZero() > 0 || activity.IsSilent(f)):
 		return finding.ArrivalUnknown, finding.ArrivalDoubt{Reason: finding.DoubtNoSignOfLife}
 	}
 	return finding.ArrivalSeen, noDoubt

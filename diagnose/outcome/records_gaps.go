@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -110,7 +110,7 @@ func harmlessReason(row flow.GroupPartition, gap loss.Gap) finding.NotCountedRea
 		return finding.SettingsUnknown
 	case strings.HasSuffix(row.Topic, repartitionSuffix):
 		return finding.MayBePurged
-	case gap.IsAtEnd && residence.MayBeLeft(f), spansFailback(row, gap):
+	case gap.IsAtEnd && standing.Of(f).Purpose.MayBeLeft(), spansFailback(row, gap):
 		return finding.MayBeOfFailover
 	}
 	return ""

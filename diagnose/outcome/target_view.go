@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -19,10 +19,10 @@ import (
 func TargetViews(model *flow.Model) (views []finding.TargetView) {
 	for _, f := range model.Flows {
 		// The groups on a cluster for records alone are its own, and would only distract from the standby.
-		isBesideStandby := !residence.LeadsToStandby(f) && slices.ContainsFunc(model.FlowsFrom(f.Source), func(other *flow.Flow) bool {
-			return other.IsSelected() && residence.LeadsToStandby(other)
+		isBesideStandby := standing.Of(f).Role != standing.ToStandby && slices.ContainsFunc(model.FlowsFrom(f.Source), func(other *flow.Flow) bool {
+			return other.IsSelected() && standing.Of(other).Role == standing.ToStandby
 		})
-		if residence.MayHaveLostSource(f) && !isBesideStandby {
+		if standing.PairOf(f).Outage == standing.SourceLost && !isBesideStandby {
 			views = append(views, targetViewOf(f))
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -28,7 +27,7 @@ func RewindAfterStopSteps(f *flow.Flow, rows []flow.GroupPartition) []Step {
 
 func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) []Step {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool {
-		isTranslated := row.KnownToPassCheckpointFilters() || residence.IsTwoWay(f) && f.IsReplicatedFromTarget(row.Topic)
+		isTranslated := row.KnownToPassCheckpointFilters() || standing.PairOf(f).IsTwoWay && f.IsReplicatedFromTarget(row.Topic)
 		return !isTranslated || row.SourceOffset().ValueOr(-1) < 0
 	})
 	if len(rows) == 0 {

@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -22,7 +21,7 @@ func (m *flowModel) factsAbout(e gate.Effect) gate.Facts {
 	facts := gate.Facts{Source: m.Source, Target: m.Target}
 	isPartOfMove := m.model.changesDirection || m.model.followsHistory
 	if !isPartOfMove { // a move has settled which side is production
-		facts.Purpose = residence.PurposeOf(m.Flow)
+		facts.Purpose = standing.Of(m.Flow).Purpose
 	}
 	switch o := e.Object; o.Kind {
 	case gate.KindConnector:

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -98,7 +98,7 @@ func RestartWarning(f *flow.Flow) string {
 }
 
 func describeFailover(f *flow.Flow) string {
-	if !residence.HasRecordedFailover(f) {
+	if standing.PairOf(f).Record != standing.FailedOver {
 		return ""
 	}
 	return fmt.Sprintf("Groups have failed over along this flow, and starting its tasks may send them old records. If you "+

@@ -10,12 +10,13 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // clientFile is the user's Kafka client properties file for one cluster.
@@ -66,7 +67,7 @@ func flowsThatNameSides(selected []snapshot.Flow, alias string) []snapshot.Flow 
 	var all, forward []snapshot.Flow
 	ofCluster := slices.DeleteFunc(slices.Clone(selected), func(f snapshot.Flow) bool { return f.Source != alias && f.Target != alias })
 	for _, f := range flow.NewModel(&snapshot.Snapshot{Flows: ofCluster}).Flows {
-		if all = append(all, *f.Flow); !residence.MayBeReturnFlow(f) {
+		if all = append(all, *f.Flow); standing.PairOf(f).Return == tristate.No {
 			forward = append(forward, *f.Flow)
 		}
 	}

@@ -14,12 +14,13 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // surveyWorkers asks the workers of --connect-url which flows they run. It fails only if the flags are invalid.
@@ -114,7 +115,7 @@ func (s *Session) haveConnectorsChanged(ctx context.Context) bool {
 	isRemovedReturnFlow := func(f *flow.Flow) bool {
 		_, wasRun := s.survey.ClusterOf(f.Name())
 		_, isRun := now.ClusterOf(f.Name())
-		return wasRun && !isRun && f.ReverseFlow() != nil && residence.MayBeReturnFlow(f)
+		return wasRun && !isRun && f.ReverseFlow() != nil && standing.PairOf(f).Return != tristate.No
 	}
 	configured := flow.NewModel(&snapshot.Snapshot{Flows: s.AllFlows()}).Flows
 	return slices.ContainsFunc(now.Connectors(), isNew) || slices.ContainsFunc(configured, isRemovedReturnFlow)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -67,7 +66,7 @@ func (f *Follower) readReturnEvidence(
 }
 
 func homeEvidenceOf(v *flow.Flow, group string) homeEvidence {
-	if !residence.HasAssignments(v) {
+	if standing.PairOf(v).Record == standing.NoHomes {
 		return homeUnknown
 	}
 	switch assigned := standing.GroupOf(v, group).Assigned; {

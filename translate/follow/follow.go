@@ -17,7 +17,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -146,7 +146,7 @@ func New(c Config) (*Follower, error) {
 		notedAt: map[noteKey]time.Time{}, sampledAt: c.Now(), samplePause: minSamplePause,
 		source: newCluster(c.Source, c.InitialSnapshot, view.Source), target: newCluster(c.Target, c.InitialSnapshot, view.Target)}
 	isFollowedBothWays := c.IsOneOfSeveral && view.ReverseFlow() != nil
-	pairing := residence.Pairing{IsFollowed: true, IsOppositeFollowed: isFollowedBothWays}
+	pairing := standing.Pairing{IsFollowed: true, IsOppositeFollowed: isFollowedBothWays}
 	f.isTwoWay = pairing.IsTwoWay(view) && !c.IsStateOnly && c.Selection.TargetCandidates == nil
 	if isFollowedBothWays {
 		f.namedOnTarget = patternsWithGroupOn(view.Dst, c.Selection.Groups)

@@ -125,7 +125,7 @@ func (f *Follower) needsResidence(g *group, now time.Time) bool {
 }
 
 func (f *Follower) residenceOf(g *group) standing.Residence {
-	if !f.isTwoWay && !residence.HasAssignments(f.pair) {
+	if !f.isTwoWay && standing.PairOf(f.pair).Record == standing.NoHomes {
 		return standing.Residence{Target: standing.Standby} // this saves the work: only an assignment could change it
 	}
 	return residence.Observer{IsTwoWay: f.isTwoWay, Memory: g.memory}.Of(f.pair, g.id)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -23,7 +24,7 @@ func OtherFlowsOf(model *flow.Model, direction mm2.FlowID, topics []TopicMove) (
 	for _, f := range model.FlowsFrom(direction.Source) {
 		replicated := slices.DeleteFunc(slices.Clone(names), func(topic string) bool { return !f.IsReplicatedTopic(topic) })
 		if len(replicated) > 0 && !model.IsSameCluster(f.Target, direction.Target) {
-			others = append(others, OtherFlow{Target: f.Target, Topics: replicated, IsStandby: residence.LeadsToStandby(f)})
+			others = append(others, OtherFlow{Target: f.Target, Topics: replicated, IsStandby: standing.Of(f).Role == standing.ToStandby})
 		}
 	}
 	return others

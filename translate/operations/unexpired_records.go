@@ -6,7 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -17,7 +17,7 @@ import (
 // findFirstUnexpired looks up the first source record that the target's retention cannot have deleted yet, where a flow
 // for records lacks some at the start of the target log. It uses only ListOffsets. A partition whose request fails is omitted.
 func findFirstUnexpired(ctx context.Context, s *session.Session, rows []flow.GroupPartition) (found []snapshot.RecordTime) {
-	if len(rows) == 0 || !residence.PurposeOf(rows[0].Flow).IsOptedOutOfOffsets() {
+	if len(rows) == 0 || standing.Of(rows[0].Flow).Role != standing.ForRecords {
 		return nil
 	}
 	var queries []wire.ListOffsetsQuery

@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -81,7 +81,7 @@ func (d *Draft) syncModeFor(g *groupDraft) syncMode {
 		return noSyncFlow
 	}
 	switch isOn, isKnown, _ := f.ExplainGroupOffsetSyncEnabled(); {
-	case !isKnown && f.HasOnlySourceConnector() && residence.IsReturnFlow(f):
+	case !isKnown && f.HasOnlySourceConnector() && standing.PairOf(f).Return == tristate.Yes:
 		return noCheckpointConnector
 	case !isKnown:
 		return syncUnknown

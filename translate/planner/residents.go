@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -92,7 +91,7 @@ func (p *drafter) reportResidents() {
 
 // reportGroupsAway names the selected groups that run away from their assigned home.
 func (p *drafter) reportGroupsAway() {
-	if !residence.HasAssignments(p.flow) {
+	if standing.PairOf(p.flow).Record == standing.NoHomes {
 		return
 	}
 	for _, dispute := range p.disputeCaveats() {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -56,7 +56,7 @@ func (d *Draft) rewindOf(x *rowDraft) wouldRewind {
 		current:         current,
 		needsMM2Version: couldUseCheckpoint && d.isReleaseInDoubt(),
 		isToLowerBound:  isInexact && x.override == nil && !x.isUncommitted,
-		dependsOnHome:   current != commitOfDrillOrFailover && (mayBeOfConsumer || residence.HasAssignments(d.flow)),
+		dependsOnHome:   current != commitOfDrillOrFailover && (mayBeOfConsumer || standing.PairOf(d.flow).Record != standing.NoHomes),
 	}
 }
 

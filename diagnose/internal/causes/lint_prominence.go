@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -58,7 +58,7 @@ func (e *explainer) leavesNoGroup(l *lintFinding) bool {
 	isOfGroupFilter := l.original.Setting == mm2.KeyGroups || l.original.Setting == mm2.KeyGroupsExclude
 	isMisread := l.rule().Has(finding.MayPreventStart) || l.rule().Has(finding.NarrowsFilter)
 	return isOfGroupFilter && isMisread && slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool {
-		return l.appliesToFlow(f.Name()) && !l.isSettingOverriddenIn(f) && len(f.GroupPartitions) == 0 && len(selection.ExcludedConsumers(f)) > 0
+		return l.appliesToFlow(f.Name()) && !l.isSettingOverriddenIn(f) && len(f.GroupPartitions) == 0 && len(standing.RosterOf(f).Excluded) > 0
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // urgency orders the findings of one severity. The most urgent comes first.
@@ -49,7 +49,7 @@ func (r *reported) urgency(hasLoss map[lossKey]bool) urgency {
 		return startsLoop
 	case r.Slug == slugs.ClusterPartlyDown:
 		return losesBrokers
-	case r.Code == codes.SourceConnectorNotWorking && r.flow() != nil && residence.MayBeLeft(r.flow()):
+	case r.Code == codes.SourceConnectorNotWorking && r.flow() != nil && standing.Of(r.flow()).Purpose.MayBeLeft():
 		return decidesAdvice
 	case r.stopsFirstStep && !r.IsInconclusive():
 		return stopsFirstStep

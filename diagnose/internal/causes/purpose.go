@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -20,10 +20,10 @@ func (e *explainer) dropFindingsAgainstPurpose() {
 	isDropped := func(c *candidate) bool {
 		f := c.subject.Flow
 		stopsRecords := c.isUnmetNeed && c.finding.Code == codes.OffsetSyncsMissing // the source connector creates that topic first
-		if f == nil || !residence.IsJudgedByRecordsAlone(f) || c.finding.Kind == detect.KindExpected || stopsRecords {
+		if f == nil || standing.Of(f).Judged != standing.ByRecordsAlone || c.finding.Kind == detect.KindExpected || stopsRecords {
 			return false
 		}
-		return detect.IsAgainstPurpose(c.finding.Code, f) && !residence.IsRetired(f) || c.isOfCheckpointConnector()
+		return detect.IsAgainstPurpose(c.finding.Code, f) && standing.Of(f).Departure.Stop != standing.Retired || c.isOfCheckpointConnector()
 	}
 	e.candidates = slices.DeleteFunc(e.candidates, isDropped)
 	e.logFindings = slices.DeleteFunc(e.logFindings, isDropped)
@@ -61,7 +61,7 @@ func (e *explainer) isUnwantedMistake(l snapshot.LintFinding) bool {
 		return false
 	}
 	flows := slices.DeleteFunc(slices.Clone(e.model.Flows), func(f *flow.Flow) bool { return l.Flow != "" && l.Flow != f.Name() })
-	return len(flows) > 0 && len(slices.DeleteFunc(flows, residence.IsJudgedByRecordsAlone)) == 0
+	return len(flows) > 0 && len(slices.DeleteFunc(flows, isJudgedByRecordsAlone)) == 0
 }
 
 // ignoredOffsetSync returns the finding that the flow syncs no group offsets, if the operator ignores it. Otherwise it returns nil.
@@ -73,4 +73,8 @@ func (p *Problems) ignoredOffsetSync(f *flow.Flow) *candidate {
 		}
 	}
 	return nil
+}
+
+func isJudgedByRecordsAlone(f *flow.Flow) bool {
+	return standing.Of(f).Judged == standing.ByRecordsAlone
 }

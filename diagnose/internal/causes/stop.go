@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -72,7 +71,7 @@ func (p *Problems) stopOfFlowAt(index int) Stop {
 }
 
 func (p *Problems) stopOfSelectedGroups(f *flow.Flow, rows []Row) (stop Stop) {
-	if residence.MayBeLeft(f) { // such a flow is meant to be stopped
+	if standing.Of(f).Purpose.MayBeLeft() { // such a flow is meant to be stopped
 		return stop
 	}
 	stop.Suspected = suspectStop(f, rows)
@@ -86,7 +85,7 @@ func (p *Problems) stopOfSelectedGroups(f *flow.Flow, rows []Row) (stop Stop) {
 }
 
 func suspectStop(f *flow.Flow, rows []Row) (first *Suspicion) {
-	if residence.DepartureOf(f).HasEndedOffsetSync {
+	if standing.Of(f).Departure.HasEndedOffsetSync {
 		return nil
 	}
 	coversFlow := false

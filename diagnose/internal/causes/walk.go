@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -71,12 +71,12 @@ func (e *explainer) explainByWalk(f *flow.Flow) {
 		namesDiffer := fd.Code == codes.ConfigNotInForce && topicNamingDiffers(c, nil) || fd.Slug == slugs.SourceTargetExchanged
 		return isOfFlow && fd.Severity > finding.Info && (namesDiffer || slices.Contains(misleadingCodes, fd.Code))
 	}
-	if e.model.IsFromPaste() || residence.IsRetired(f) || slices.ContainsFunc(e.candidates, isMisleading) {
+	if e.model.IsFromPaste() || standing.Of(f).Departure.Stop == standing.Retired || slices.ContainsFunc(e.candidates, isMisleading) {
 		return
 	}
 	w := walk.Of(f)
 	cause, exit := w.Cause(), e.findLoggedExit(f)
-	if len(cause) > 0 && cause[0].Step.ID.IsOfCheckpointConnector() && residence.IsJudgedByRecordsAlone(f) {
+	if len(cause) > 0 && cause[0].Step.ID.IsOfCheckpointConnector() && standing.Of(f).Judged == standing.ByRecordsAlone {
 		cause = nil
 	}
 	switch {

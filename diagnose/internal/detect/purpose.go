@@ -6,7 +6,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
@@ -17,13 +16,13 @@ func IsAgainstPurpose(code finding.Code, f *flow.Flow) bool {
 	switch {
 	case code == codes.SourceConnectorNotWorking, code == codes.FailbackReinjects:
 		return false
-	case residence.IsRetired(f):
+	case standing.Of(f).Departure.Stop == standing.Retired:
 		return code != codes.EvidenceDenied && code != codes.GroupHomeUnknown && code != codes.GroupWithoutStandby
-	case residence.JudgesOffsets(f):
+	case standing.Of(f).Judged == standing.ByOffsets:
 		// The finding about the stopped flow names the groups that have yet to move.
-		return residence.DepartureOf(f).HasEndedOffsetSync && slices.Contains(codesOfAwaitedOffsets, code)
-	case !residence.PurposeOf(f).IsOptedOutOfOffsets(): // a return flow, whose failed checkpoint connector is still a fault
-		asksForPurpose := code == codes.GroupOffsetSyncDisabled && len(residence.GroupsAwaitingPurpose(f)) > 0
+		return standing.Of(f).Departure.HasEndedOffsetSync && slices.Contains(codesOfAwaitedOffsets, code)
+	case standing.Of(f).Role != standing.ForRecords: // a return flow, whose failed checkpoint connector is still a fault
+		asksForPurpose := code == codes.GroupOffsetSyncDisabled && len(standing.RosterOf(f).AwaitingPurpose) > 0
 		return finding.IsAboutGroupOffsets(code) && code != codes.CheckpointConnectorNotWorking && !asksForPurpose
 	}
 	return finding.IsAboutGroupOffsets(code) || finding.IsOnlyForFailover(code) && !standing.ScopeOf(f.Model).IsForMove

@@ -14,7 +14,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -87,7 +86,7 @@ func ProblemOf(f *flow.Flow, message snapshot.LogMessage) check.Problem {
 	var blocker standing.Residence // of a group whose members keep MirrorMaker 2 from committing
 	if message.Kind == mm2.LineTargetGroupActive && message.Group != "" {
 		blocker = standing.GroupOf(f, message.Group).Residence
-		hasLeft := residence.MayBeLeft(f) && blocker.Home == standing.OnTarget
+		hasLeft := standing.Of(f).Purpose.MayBeLeft() && blocker.Home == standing.OnTarget
 		if blocker.Assigned.Home.Includes(standing.OnTarget) || standing.GroupOf(f, message.Group).Move.IsFinished() || hasLeft {
 			return nil // after a move, MirrorMaker 2 logs this until the group is excluded
 		}

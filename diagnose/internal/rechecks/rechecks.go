@@ -39,7 +39,7 @@ func For(d *causes.Diagnosis, r *finding.Report, waits bool) []flow.RecheckReque
 // leftoverMemberRechecks requests a snapshot for when the members that the model disregards have expired.
 func leftoverMemberRechecks(model *flow.Model) []flow.RecheckRequest {
 	// Waiting for members to expire would not answer which cluster is production, and would delay the report of a crash.
-	isInQuestion := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return residence.DepartureOf(f).IsStopInQuestion() })
+	isInQuestion := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return standing.Of(f).Departure.IsStopInQuestion() })
 	if isPolling := model.LagHistory != nil; !standing.ScopeOf(model).DisregardsMembers || !standing.ScopeOf(model).IsWholeDiagnosis || isPolling || isInQuestion {
 		return nil
 	}
@@ -256,7 +256,7 @@ const producerRecheckMs = 5000
 // snapshot does not show whether more are arriving.
 func rechecksForProducers(model *flow.Model) []flow.RecheckRequest {
 	for _, f := range model.Flows {
-		if residence.DepartureOf(f).MaySourceBeInUse() && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
+		if standing.Of(f).Departure.MaySourceBeInUse() && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
 			return []flow.RecheckRequest{{AfterMs: producerRecheckMs}}
 		}
 	}

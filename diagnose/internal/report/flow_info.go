@@ -4,7 +4,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -35,9 +35,9 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	if activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		out.Running = finding.ProcessStopped
 	}
-	purpose := residence.PurposeOf(f)
+	purpose := standing.Of(f).Purpose
 	out.Purpose, out.MayBeLeft = finding.PurposeInfo{Kind: purpose.Kind.String(), Basis: purpose.Basis.String()}, purpose.MayBeLeft()
-	if !residence.DepartureOf(f).IsStopExpected() && out.Running != finding.ProcessStopped && f.Src.IsListed() {
+	if !standing.Of(f).Departure.IsStopExpected() && out.Running != finding.ProcessStopped && f.Src.IsListed() {
 		out.SignOfStop = activity.StatusOf(f).SignOfStop()
 	}
 	last, _ := activity.LastActivity(f)

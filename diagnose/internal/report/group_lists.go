@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -20,7 +20,7 @@ func incompleteGroupLists(model *flow.Model) (lists []finding.IncompleteGroupLis
 	}
 	for _, f := range model.Flows {
 		isListed := slices.ContainsFunc(lists, func(list finding.IncompleteGroupList) bool { return list.Cluster == f.Source })
-		if isListed || !residence.JudgesOffsets(f) {
+		if isListed || standing.Of(f).Judged != standing.ByOffsets {
 			continue
 		}
 		if list, isIncomplete := incompleteGroupListOf(f); isIncomplete {

@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -22,10 +21,10 @@ import (
 func unjudgedOffsets(diagnosed causes.Flow, groups []finding.GroupOutcome) finding.UnjudgedReason {
 	f := diagnosed.Flow
 	hasGroup := slices.ContainsFunc(groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
-	if hasGroup || residence.IsRetired(f) || residence.IsForFailback(f) || standing.ScopeOf(f.Model).IsForMove || !standing.ScopeOf(f.Model).IsWholeDiagnosis {
+	if hasGroup || standing.Of(f).Departure.Stop == standing.Retired || standing.Of(f).Role == standing.ForFailback || standing.ScopeOf(f.Model).IsForMove || !standing.ScopeOf(f.Model).IsWholeDiagnosis {
 		return finding.OffsetsAreJudged
 	}
-	switch p := residence.PurposeOf(f); {
+	switch p := standing.Of(f).Purpose; {
 	case f.SelectedByFlag.Groups && p.IsOptedOutOfOffsets():
 		return finding.OffsetsAreJudged
 	case p.NoOffsetsBy == mm2.ByDeclaration:
@@ -43,9 +42,9 @@ func nameFlowPurposes(s *finding.Summary, model *flow.Model, b *body) {
 	var notes []string
 	for i, f := range model.Flows {
 		switch info := &b.Flows[i]; {
-		case residence.DepartureOf(f).IsStopExpected():
+		case standing.Of(f).Departure.IsStopExpected():
 			notes = append(notes, f.Name()+" is stopped")
-		case residence.IsForFailback(f) && info.Records == nil:
+		case standing.Of(f).Role == standing.ForFailback && info.Records == nil:
 			notes = append(notes, f.Name()+" "+outcome.SyncsNoOffsets)
 		case info.Records != nil && len(model.Flows) == 1:
 			setSummary(s, describeArrival(info), "", "")
@@ -86,17 +85,17 @@ func summarizeArrival(flows []finding.FlowInfo) string {
 // retired, is for records alone, is a return flow that was seen running, or has handed its consumed topics over to a return flow.
 func needsNoGroups(model *flow.Model, b *body) bool {
 	isUnexplained := func(f *flow.Flow) bool {
-		if residence.IsRetired(f) || b.Flows[slices.Index(model.Flows, f)].Records != nil {
+		if standing.Of(f).Departure.Stop == standing.Retired || b.Flows[slices.Index(model.Flows, f)].Records != nil {
 			return false
 		}
-		if residence.IsForFailback(f) {
+		if standing.Of(f).Role == standing.ForFailback {
 			liveness := activity.StatusOf(f).Process
 			_, hasWritten := activity.LastActivity(f)
 			return liveness != activity.LivenessRunning && !hasWritten
 		}
 		isKept := func(row flow.GroupPartition) bool { return !activity.MayBeReplicatedBack(f, row.Topic) }
 		opposite := f.ReverseFlow()
-		hasReturnFlow := opposite != nil && residence.IsReturnFlow(opposite)
+		hasReturnFlow := opposite != nil && standing.PairOf(opposite).Return == tristate.Yes
 		return !hasReturnFlow || len(f.GroupPartitions) == 0 || slices.ContainsFunc(f.GroupPartitions, isKept)
 	}
 	return len(model.Flows) > 0 && !slices.ContainsFunc(model.Flows, isUnexplained)
@@ -105,9 +104,9 @@ func needsNoGroups(model *flow.Model, b *body) bool {
 // describeUnusedStages rewords the stages that a retired flow, or one without group offsets, does not have.
 func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
 	first, text := finding.StageReplication, "the flow is stopped"
-	isOptedOut := !residence.IsRetired(f) && residence.IsJudgedByRecordsAlone(f)
-	if !residence.IsRetired(f) {
-		if !residence.IsForFailback(f) && !isOptedOut {
+	isOptedOut := standing.Of(f).Departure.Stop != standing.Retired && standing.Of(f).Judged == standing.ByRecordsAlone
+	if standing.Of(f).Departure.Stop != standing.Retired {
+		if standing.Of(f).Role != standing.ForFailback && !isOptedOut {
 			return
 		}
 		first, text = finding.StageCheckpoints, "not used: the flow syncs no offsets"

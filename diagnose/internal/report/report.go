@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
@@ -59,7 +59,7 @@ func Of(d *causes.Diagnosis, o Options) *finding.Report {
 func measureLag(model *flow.Model) (lag []finding.PartitionLag) {
 	_, topics, _ := flow.SelectedPatterns(model)
 	for _, f := range model.Flows {
-		if !residence.DepartureOf(f).IsAccountedFor() { // the lag of a retired flow never shrinks, and would keep alerts firing
+		if !standing.Of(f).Departure.IsAccountedFor() { // the lag of a retired flow never shrinks, and would keep alerts firing
 			lag = append(lag, activity.MeasureLag(f, topics)...)
 		}
 	}

@@ -14,8 +14,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -35,7 +33,7 @@ func summarize(d *causes.Diagnosis, b *body, a *answer.Answer) finding.Summary {
 		NotRead:              append(unreadOptionalFacts(model), describeFittingGaps(model, b)...),
 	}
 	summarizeOutcomes(s, model, b, model.MaxDuplicates())
-	nameExclusions(s, b, topicsExcludedOnPurpose(model), lists.FlatMap(model.Flows, selection.ExcludedConsumers))
+	nameExclusions(s, b, topicsExcludedOnPurpose(model), lists.FlatMap(model.Flows, func(f *flow.Flow) []string { return standing.RosterOf(f).Excluded }))
 	namePossibleLoss(s, model, b)
 	nameUnreadDoubts(s, model, b)
 	nameFlowPurposes(s, model, b)
@@ -188,7 +186,7 @@ func topicsExcludedOnPurpose(model *flow.Model) (topics []string) {
 
 // comesFromTarget reports whether a flow leaves a topic out because its records travel the other way.
 func comesFromTarget(row flow.GroupPartition) bool {
-	return !residence.JudgesOffsets(row.Flow) || activity.IsReplicatedBack(row.Flow, row.Topic) == tristate.Yes
+	return standing.Of(row.Flow).Judged != standing.ByOffsets || activity.IsReplicatedBack(row.Flow, row.Topic) == tristate.Yes
 }
 
 // nameLimitsOfProtection adds to the headline what an operator must know before relying on it.
@@ -196,7 +194,7 @@ func nameLimitsOfProtection(s *finding.Summary, model *flow.Model, b *body) {
 	var unprotected, onBoth []string
 	for _, f := range model.Flows {
 		onBoth = append(onBoth, f.GroupsOfBoth...)
-		unprotected = append(unprotected, residence.GroupsWithoutStandby(f)...)
+		unprotected = append(unprotected, standing.RosterOf(f).CutOff...)
 	}
 	list := func(ids []string) string {
 		return flow.JoinTruncated(sorted.Set(ids), 3)

@@ -26,11 +26,6 @@ const (
 // IsDrillOverdue reports whether a drill of this age was probably forgotten. Its groups have no usable standby meanwhile.
 func IsDrillOverdue(age time.Duration) bool { return age > 24*time.Hour }
 
-// HasAssignments reports whether any group can have an assigned home. It lets a caller save the work of asking for each.
-func HasAssignments(f *flow.Flow) bool {
-	return f.Moves != nil || len(f.Drills) > 0 || len(f.Model.Snap.Scope.Homes) > 0
-}
-
 // assignmentOf lets the history outrank a declaration, which a move outdates. A group of both clusters never moves.
 func assignmentOf(f *flow.Flow, group string) Assignment {
 	switch declared := declaredHome(f, group); {

@@ -44,7 +44,7 @@ func ignoresRemoteTopic(f *flow.Flow, group string) bool {
 // after. A return flow never did.
 func DepartedGroups(f *flow.Flow) (ids []string) {
 	retirement := DepartureOf(f).Retirement
-	if IsReturnFlow(f) || PurposeOf(f).IsOptedOutOfOffsets() && retirement == nil {
+	if isReturnFlow(f) || PurposeOf(f).IsOptedOutOfOffsets() && retirement == nil {
 		return nil
 	}
 	if retirement != nil {

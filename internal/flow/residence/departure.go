@@ -43,8 +43,8 @@ var departureCache flow.Cache[*Departure]
 // DepartureOf never returns nil. All connectors of a flow share the result, which must not be modified.
 func DepartureOf(f *flow.Flow) *Departure { return departureCache.PerFlow(f.Whole(), findDeparture) }
 
-// IsRetired reports whether the flow is stopped and no longer needed, so that a diagnosis asks nothing of it.
-func IsRetired(f *flow.Flow) bool { return DepartureOf(f).Stop == Retired }
+// isRetired reports whether the flow is stopped and no longer needed, so that a diagnosis asks nothing of it.
+func isRetired(f *flow.Flow) bool { return DepartureOf(f).Stop == Retired }
 
 func findDeparture(f *flow.Flow) *Departure {
 	move := findUnrecordedMove(f)
@@ -94,13 +94,13 @@ func hasEndedOffsetSync(f *flow.Flow, move *UnrecordedMove) bool {
 }
 
 // ExplainsStop reports whether the departure is what a diagnosis should report about the stop, instead of a fault of MirrorMaker 2.
-func (d *Departure) ExplainsStop() bool { return d.Stop == StoppedAfterMove || d.IsStopExpected() }
+func (d Departure) ExplainsStop() bool { return d.Stop == StoppedAfterMove || d.IsStopExpected() }
 
 // IsStopExpected reports whether the flow is stopped, and is meant to be.
-func (d *Departure) IsStopExpected() bool { return d.Stop == StoppedInOrder || d.Stop == Retired }
+func (d Departure) IsStopExpected() bool { return d.Stop == StoppedInOrder || d.Stop == Retired }
 
 // GroupsInQuestion returns the groups whose apparent move would explain the stop, and that the operator has yet to place.
-func (d *Departure) GroupsInQuestion() []string {
+func (d Departure) GroupsInQuestion() []string {
 	switch {
 	case d.Stop == Retired:
 		return d.Retirement.InferredGroups
@@ -111,21 +111,21 @@ func (d *Departure) GroupsInQuestion() []string {
 }
 
 // IsStopInQuestion reports whether the right step for the stopped flow depends on which cluster is production.
-func (d *Departure) IsStopInQuestion() bool {
+func (d Departure) IsStopInQuestion() bool {
 	return d.Stop != NotLeft && d.Move != nil && !d.Move.IsOrderly && !d.IsAccountedFor()
 }
 
 // IsAccountedFor reports whether the flow is retired, and has left no record on the source that the history does not explain.
-func (d *Departure) IsAccountedFor() bool { return d.Stop == Retired && d.Retirement.IsAccountedFor }
+func (d Departure) IsAccountedFor() bool { return d.Stop == Retired && d.Retirement.IsAccountedFor }
 
 // IsSettled reports whether the flow is retired, the operator has answered for the consumers, and the target's records for the
 // producers.
-func (d *Departure) IsSettled() bool {
+func (d Departure) IsSettled() bool {
 	return d.Stop == Retired && d.Move != nil && d.Move.IsConfirmed() && d.Move.HasOwnRecords
 }
 
 // MaySourceBeInUse reports whether records on the source leave open that producers still write there.
-func (d *Departure) MaySourceBeInUse() bool {
+func (d Departure) MaySourceBeInUse() bool {
 	if d.Stop == Retired {
 		return !d.Retirement.Unreplicated.IsZeroCount()
 	}

@@ -60,7 +60,7 @@ func findHandover(row flow.GroupPartition) *Handover {
 // offset has arrived yet, the previous flow reports that.
 func passesOffsetOn(row flow.GroupPartition, previous *flow.Flow) bool {
 	f := row.Flow
-	if !LeadsToStandby(f) || !syncsOffsetsOf(f, row.Group) || row.TopicFilterDecision().IsExcluded() {
+	if !leadsToStandby(f) || !syncsOffsetsOf(f, row.Group) || row.TopicFilterDecision().IsExcluded() {
 		return false
 	}
 	if LeadsHome(f, row.Group) || RunsOnBothByDesign(f, row.Group) {

@@ -14,9 +14,9 @@ func LeadsToLostSource(f *flow.Flow) bool {
 		return false
 	}
 	if opposite := f.ReverseFlow(); opposite != nil {
-		return !MayBeReturnFlow(opposite)
+		return !mayBeReturnFlow(opposite)
 	}
-	return MayBeReturnFlow(f)
+	return mayBeReturnFlow(f)
 }
 
 // MayHaveLostSource reports whether no broker of the flow's source answers, while its target does.

@@ -26,7 +26,7 @@ func evidenceAtWork(f *flow.Flow) mm2.PurposeEvidence {
 	return mm2.PurposeEvidence{
 		Declared:              f.Model.Snap.Scope.Purposes.Of(f.Name()),
 		IsReturnFlow:          isKnownReturnFlow(f),
-		LooksLikeReturnFlow:   IsReturnFlow(f) && !hasNativeGroups(f),
+		LooksLikeReturnFlow:   isReturnFlow(f) && !hasNativeGroups(f),
 		AreOffsetsSwitchedOff: areOffsetsSwitchedOff(f),
 		HaveAllGroupsMoved:    haveAllMoved && len(onlyInferred(f, moved)) == 0,
 	}
@@ -37,17 +37,14 @@ func IsForFailback(f *flow.Flow) bool { return PurposeOf(f).NoOffsetsBy == mm2.B
 
 // MayBeForFailback is also true if what would show that could not be read.
 func MayBeForFailback(f *flow.Flow) bool {
-	return IsForFailback(f) || MayBeReturnFlow(f) && !IsReturnFlow(f) && PurposeOf(f).Basis != mm2.ByDeclaration
+	return IsForFailback(f) || mayBeReturnFlow(f) && !isReturnFlow(f) && PurposeOf(f).Basis != mm2.ByDeclaration
 }
 
-// LeadsToStandby reports whether groups may fail over along the flow. They may not if the operator has set it up for records
+// leadsToStandby reports whether groups may fail over along the flow. They may not if the operator has set it up for records
 // alone, or if it only brings records back for a failback.
-func LeadsToStandby(f *flow.Flow) bool {
+func leadsToStandby(f *flow.Flow) bool {
 	return !PurposeOf(f).IsOptedOutOfOffsets() && !IsForFailback(f)
 }
-
-// MayBeLeft reports whether production has gone to the flow's target, or appears to have.
-func MayBeLeft(f *flow.Flow) bool { return PurposeOf(f).MayBeLeft() }
 
 func areOffsetsSwitchedOff(f *flow.Flow) bool {
 	return isSwitchedOff(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled) &&
@@ -73,11 +70,6 @@ func JudgesOffsets(f *flow.Flow) bool {
 	return true
 }
 
-// IsJudgedByRecordsAlone reports whether the operator has opted out of group offsets, and has named no group all the same.
-func IsJudgedByRecordsAlone(f *flow.Flow) bool {
-	return PurposeOf(f).IsOptedOutOfOffsets() && !JudgesOffsets(f)
-}
-
 // ApplyPurposes deselects the group partitions that no longer matter: all of a retired flow, and in a flow for records alone
 // those of the groups that are neither named nor expected. A named group that has a standby on a third cluster is judged only
 // there. Call it after selection.Apply.
@@ -85,7 +77,7 @@ func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string
 	for _, f := range model.Flows {
 		isForRecords := PurposeOf(f).IsOptedOutOfOffsets()
 		switch {
-		case IsRetired(f):
+		case isRetired(f):
 			f.GroupPartitions, f.ReturnedPartitions = nil, nil
 		case isForRecords && !f.SelectedByFlag.Groups && !scope.Of(model).IsForMove:
 			f.JudgeByRecords()
@@ -107,6 +99,6 @@ func ApplyPurposes(model *flow.Model, isExpected func(f *flow.Flow, group string
 // isJudgedForStandby reports whether a selected flow to a standby has partitions of the group, or knows that it has left.
 func isJudgedForStandby(model *flow.Model, group string) bool {
 	return slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool {
-		return LeadsToStandby(f) && (len(f.PartitionsOfGroup(group)) > 0 || ElsewhereOf(f, group).HasLeft())
+		return leadsToStandby(f) && (len(f.PartitionsOfGroup(group)) > 0 || ElsewhereOf(f, group).HasLeft())
 	})
 }

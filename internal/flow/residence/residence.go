@@ -107,7 +107,7 @@ func (o Observer) whereRuns(f *flow.Flow, group string) Home {
 	}
 	rows := f.SourceRowsOf(group)
 	onTarget = onTarget || slices.ContainsFunc(rows, isConsumedWithoutMembers)
-	mayBeSyncedToSource := IsReturnFlow(f) || onTarget && f.ReverseFlow() != nil
+	mayBeSyncedToSource := isReturnFlow(f) || onTarget && f.ReverseFlow() != nil
 	if mayBeSyncedToSource && assignmentOf(f, group).Home == OnTarget {
 		return HomeOn(previous != nil && f.Src.HasConsumedSince(previous.Src, group), onTarget)
 	}

@@ -38,7 +38,7 @@ func findRetirement(f *flow.Flow, move *UnrecordedMove) *Retirement {
 	moved, haveAllLeft := groupsThatLeft(f)
 	hasHandedOver := slices.ContainsFunc(f.Src.Topics.OrZero(), func(t snapshot.Topic) bool { return isLeftToReturnFlow(f, t.Name) })
 	hasLostGroups := len(moved) > 0 || slices.ContainsFunc(f.Src.Groups().OrZero(), func(g snapshot.Group) bool { return isAssignedElsewhere(f, g.ID) })
-	hasLostItsPurpose := hasLostGroups || IsReturnFlow(f) || hasHandedOver && len(replicatedPartitions(f)) == 0
+	hasLostItsPurpose := hasLostGroups || isReturnFlow(f) || hasHandedOver && len(replicatedPartitions(f)) == 0
 	if !haveAllLeft || !hasLostItsPurpose {
 		return nil
 	}
@@ -193,7 +193,7 @@ func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
 // isLeftToReturnFlow reports whether a return flow replicates a topic that f excludes, as it must to prevent a loop.
 func isLeftToReturnFlow(f *flow.Flow, topic string) bool {
 	back := f.ReverseFlow()
-	return back != nil && IsReturnFlow(back) && back.IsReplicatedTopic(topic) && f.SourceTopicFilterDecision(topic).IsExcluded()
+	return back != nil && isReturnFlow(back) && back.IsReplicatedTopic(topic) && f.SourceTopicFilterDecision(topic).IsExcluded()
 }
 
 func readsOnlyHandedOverTopics(f *flow.Flow, group string) bool {

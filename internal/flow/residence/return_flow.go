@@ -12,19 +12,17 @@ import (
 
 var returnFlowCache flow.Cache[tristate.Value]
 
-// IsReturnFlow reports whether the flow is set up to bring only records back for a failback. It syncs no group offsets, because
+// isReturnFlow reports whether the flow is set up to bring only records back for a failback. It syncs no group offsets, because
 // cutover translates them when the groups move. Without a history, that is a guess, which must clear no fault: see IsForFailback.
-func IsReturnFlow(f *flow.Flow) bool {
-	return returnFlowCache.PerFlow(f, isReturnFlow) == tristate.Yes
-}
+func isReturnFlow(f *flow.Flow) bool { return ReturnFlow(f) == tristate.Yes }
 
-// MayBeReturnFlow is also true if the flow is set up like a return flow, and what would confirm that could not be read.
-// It is then no fault that the flow syncs no offsets.
-func MayBeReturnFlow(f *flow.Flow) bool {
-	return returnFlowCache.PerFlow(f, isReturnFlow) != tristate.No
-}
+func mayBeReturnFlow(f *flow.Flow) bool { return ReturnFlow(f) != tristate.No }
 
-func isReturnFlow(f *flow.Flow) tristate.Value {
+// ReturnFlow is unknown if the flow is set up like a return flow, and what would confirm that could not be read. It is then no
+// fault that the flow syncs no offsets.
+func ReturnFlow(f *flow.Flow) tristate.Value { return returnFlowCache.PerFlow(f, decideReturnFlow) }
+
+func decideReturnFlow(f *flow.Flow) tristate.Value {
 	if f.IsGroupOffsetSyncOn() == tristate.Yes && !startsWithoutOffsetSync(f) {
 		return tristate.No
 	}
@@ -56,11 +54,11 @@ func isKnownReturnFlow(f *flow.Flow) bool {
 	kind, isDeclared := f.Model.Snap.Scope.Purposes[f.Name()]
 	isKeptAsStandby := isDeclared && kind == mm2.Standby
 	isAskedByMove := scope.Of(f.Model).IsForMove || !scope.Of(f.Model).IsWholeDiagnosis
-	return IsReturnFlow(f) && (isAskedByMove || f.Moves != nil && !isKeptAsStandby)
+	return isReturnFlow(f) && (isAskedByMove || f.Moves != nil && !isKeptAsStandby)
 }
 
-// GroupsOnSource returns the groups that may consume one of the flow's topics and live on its source, whichever are selected.
-func GroupsOnSource(f *flow.Flow) (ids []string) {
+// groupsOnSource returns the groups that may consume one of the flow's topics and live on its source, whichever are selected.
+func groupsOnSource(f *flow.Flow) (ids []string) {
 	for _, g := range f.Src.Groups().OrZero() {
 		mayConsume := g.Offsets.Unknown() || f.ConsumesSourceTopic(g.ID, f.IsReplicatedTopic)
 		mayNeedOffsets := g.State.Unknown() || mayConsume && MayLiveOnSource(f, g.ID)
@@ -73,7 +71,7 @@ func GroupsOnSource(f *flow.Flow) (ids []string) {
 
 // hasNativeGroups reports whether a group lives on the source that the target has never known. No failback would take it there.
 func hasNativeGroups(f *flow.Flow) bool {
-	return slices.ContainsFunc(GroupsOnSource(f), func(id string) bool { return flow.LookupGroup(f.Dst, id).Absent() })
+	return slices.ContainsFunc(groupsOnSource(f), func(id string) bool { return flow.LookupGroup(f.Dst, id).Absent() })
 }
 
 // GroupsAwaitingPurpose returns the groups that would need offsets along a flow that only looks like a return flow.
@@ -81,7 +79,7 @@ func GroupsAwaitingPurpose(f *flow.Flow) []string {
 	if !IsForFailback(f) || isKnownReturnFlow(f) || LeadsToLostSource(f) {
 		return nil
 	}
-	return GroupsOnSource(f)
+	return groupsOnSource(f)
 }
 
 // startsWithoutOffsetSync reports whether the file turns off group offset sync for a flow that is stored as disabled.

@@ -41,7 +41,7 @@ func readsTopicOfTarget(f *flow.Flow, group string) bool {
 
 // MayFailOverToOrigin reports whether the group's offsets in topics that came from the target need a counterpart there.
 func MayFailOverToOrigin(f *flow.Flow, group string) bool {
-	if MayBeReturnFlow(f) || f.GroupFilterDecision(group).IsExcluded() {
+	if mayBeReturnFlow(f) || f.GroupFilterDecision(group).IsExcluded() {
 		return false
 	}
 	if home := Of(f, group).Home; home != HomeUnknown {
@@ -65,7 +65,7 @@ func HasUnclearHome(f *flow.Flow, group string) bool {
 // GroupsWithoutStandby returns the selected groups of the source that read a topic which was replicated once, and is
 // excluded now. A failback under IdentityReplicationPolicy ends so.
 func GroupsWithoutStandby(f *flow.Flow) (ids []string) {
-	if !JudgesOffsets(f) || IsRetired(f) {
+	if !JudgesOffsets(f) || isRetired(f) {
 		return nil
 	}
 	isCutOff := map[string]bool{}

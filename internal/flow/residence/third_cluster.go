@@ -69,7 +69,7 @@ func hasBroughtOffsets(f *flow.Flow, group string) bool {
 	r, hasRunOnTarget := Of(f, group), f.Dst.GroupHasConsumed(group)
 	isAtHomeOnSource := r.Home == OnSource && (f.Src.GroupHasMembers(group) || r.Assigned.Home == OnSource || !hasRunOnTarget)
 	hasNeverArrived := r.Home == HomeUnknown && r.Assigned.Home != OnTarget && !hasRunOnTarget
-	return LeadsToStandby(f) && (isAtHomeOnSource || hasNeverArrived) && (syncsOffsetsOf(f, group) || !hasRunOnTarget)
+	return leadsToStandby(f) && (isAtHomeOnSource || hasNeverArrived) && (syncsOffsetsOf(f, group) || !hasRunOnTarget)
 }
 
 func syncsOffsetsOf(f *flow.Flow, group string) bool {
@@ -106,7 +106,7 @@ func departureToThirdCluster(f *flow.Flow, group string) Elsewhere {
 	}
 	for _, out := range f.Model.FlowsFrom(f.Source) {
 		// The same ID on a cluster for records alone is another application. A group that is declared on the source is at a drill.
-		mayBeMove := !f.Model.IsSameCluster(out.Target, f.Target) && LeadsToStandby(out) && Of(out, group).Assigned.Home != OnSource
+		mayBeMove := !f.Model.IsSameCluster(out.Target, f.Target) && leadsToStandby(out) && Of(out, group).Assigned.Home != OnSource
 		if mayBeMove && Of(out, group).Home == OnTarget {
 			return Elsewhere{Homes: []string{out.Target}, IsInQuestion: IsMoveInQuestion(out, group)}
 		}
@@ -121,7 +121,7 @@ func UnreadHomes(f *flow.Flow, group string) (aliases []string) {
 		return nil
 	}
 	for _, out := range f.Model.FlowsFrom(f.Source) {
-		if out.Dst.Groups().Unknown() && LeadsToStandby(out) {
+		if out.Dst.Groups().Unknown() && leadsToStandby(out) {
 			aliases = append(aliases, out.Target)
 		}
 	}
@@ -182,7 +182,7 @@ func hasLostStandby(f *flow.Flow, g snapshot.Group) bool {
 	}
 	isReplicated := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedTopic(o.Topic) }
 	mayHaveReadReplicated := g.Offsets.Unknown() || slices.ContainsFunc(g.Offsets.OrZero(), isReplicated)
-	wasProtected := LeadsToStandby(f) && mayHaveReadReplicated && hasBeenSynced(f, g.ID)
+	wasProtected := leadsToStandby(f) && mayHaveReadReplicated && hasBeenSynced(f, g.ID)
 	return wasProtected && !HasStandby(f.Model, e.Homes[0], g.ID)
 }
 
@@ -195,7 +195,7 @@ func hasBeenSynced(f *flow.Flow, group string) bool {
 func HasStandby(model *flow.Model, home, group string) bool {
 	return slices.ContainsFunc(model.FlowsFrom(home), func(out *flow.Flow) bool {
 		mayHaveTopic := flow.LookupGroup(out.Src, group).Unknown() || out.ConsumesSourceTopic(group, out.IsReplicatedTopic)
-		return LeadsToStandby(out) && !out.GroupFilterDecision(group).IsExcluded() && mayHaveTopic
+		return leadsToStandby(out) && !out.GroupFilterDecision(group).IsExcluded() && mayHaveTopic
 	})
 }
 

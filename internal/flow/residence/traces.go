@@ -23,7 +23,7 @@ func HasReturnedToSource(f *flow.Flow, group string) bool {
 	}
 	isInReturnedTopic := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedFromTarget(o.Topic) }
 	offsets := flow.LookupGroup(f.Src, group).OrZero().Offsets.OrZero()
-	if IsReturnFlow(f) || f.IsRecordedOnTarget(group) || !slices.ContainsFunc(offsets, isInReturnedTopic) {
+	if isReturnFlow(f) || f.IsRecordedOnTarget(group) || !slices.ContainsFunc(offsets, isInReturnedTopic) {
 		return false
 	}
 	isNotFromSync := func(o snapshot.CommittedOffset) bool {
@@ -48,7 +48,7 @@ func mayHaveSynced(f *flow.Flow, group string, onTarget snapshot.CommittedOffset
 // only because the opposite flow syncs its offsets.
 func isOnlySyncedToSource(f *flow.Flow, group string) bool {
 	opposite := f.ReverseFlow()
-	if !IsReturnFlow(f) || opposite == nil || !opposite.GroupFilterDecision(group).IsIncluded() {
+	if !isReturnFlow(f) || opposite == nil || !opposite.GroupFilterDecision(group).IsIncluded() {
 		return false
 	}
 	return f.Dst.GroupHasRun(group) && !f.Src.GroupHasRun(group)

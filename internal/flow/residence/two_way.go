@@ -24,10 +24,10 @@ func (p Pairing) IsTwoWay(f *flow.Flow) bool {
 	switch opposite := f.ReverseFlow(); {
 	case p.IsOppositeDisabled:
 		return false
-	case IsReturnFlow(f):
+	case isReturnFlow(f):
 		return p.IsFollowed
 	case opposite == nil:
-	case p.IsOppositeFollowed || !IsReturnFlow(opposite):
+	case p.IsOppositeFollowed || !isReturnFlow(opposite):
 		return true
 	case !p.IsFollowed:
 		return false

@@ -24,7 +24,7 @@ func MayHaveStayed(f *flow.Flow, group string) bool {
 		forward, back = back, f
 	}
 	isExcluded := forward != nil && forward.IsExcludedByUser(group)
-	hasReturnFlow := back != nil && IsReturnFlow(back)
+	hasReturnFlow := back != nil && isReturnFlow(back)
 	return move.IsDisputed() || !isExcluded && !hasReturnFlow
 }
 

@@ -36,7 +36,7 @@ func (m *UnrecordedMove) IsConfirmed() bool { return len(m.InferredGroups) == 0 
 // findUnrecordedMove returns nil unless production appears to have left the flow's source.
 func findUnrecordedMove(f *flow.Flow) *UnrecordedMove {
 	// Where each cluster is the other's standby, or records are brought back, groups on the target are at home.
-	if HasRecordedFailover(f) || MayBeReturnFlow(f) || IsTwoWay(f) {
+	if HasRecordedFailover(f) || mayBeReturnFlow(f) || IsTwoWay(f) {
 		return nil
 	}
 	isStopped := activity.StatusOf(f).MayBeStopped() || MayHaveLostSource(f)

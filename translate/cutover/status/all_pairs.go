@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/task"
@@ -19,7 +19,7 @@ import (
 // readAllPairs is for a deployment in which no wave and no flag chooses two of its clusters. It lists the groups of each flow
 // along which they could move.
 func readAllPairs(ctx context.Context, q request.Request, model *flow.Model) (*cutover.Status, error) {
-	flows := nameset.Filter(model.Flows, residence.LeadsToStandby)
+	flows := nameset.Filter(model.Flows, leadsToStandby)
 	if len(flows) == 0 {
 		flows = model.Flows
 	}
@@ -70,3 +70,5 @@ func withoutRepeatedGroups(groups []history.GroupStatus) []history.GroupStatus {
 		return isRepeated && !g.NeedsAttention()
 	})
 }
+
+func leadsToStandby(f *flow.Flow) bool { return standing.Of(f).Role == standing.ToStandby }

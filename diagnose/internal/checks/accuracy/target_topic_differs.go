@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -76,7 +76,7 @@ func findKeepsLess(row flow.GroupPartition) check.Problem {
 		}
 		return 0
 	})
-	if residence.PurposeOf(f).IsOptedOutOfOffsets() && !isPurged {
+	if standing.Of(f).Role == standing.ForRecords && !isPurged {
 		early := clues.SumOverPartitions(f, row.Topic, offsetbounds.CountDeletedBeforeExpiry)
 		p.deleted = max(p.deleted, early)
 		p.failsPurpose = early > 0 || isNeverNormal && p.deleted > 0

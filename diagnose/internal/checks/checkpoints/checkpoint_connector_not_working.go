@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -28,7 +28,7 @@ var connector = check.Check{
 // findConnectorNotWorking reports why the checkpoint connector does no work. It is the only connector that translates
 // group offsets, and records are replicated without it, so its absence is easily missed.
 func findConnectorNotWorking(f *flow.Flow) check.Problem {
-	if residence.MayBeForFailback(f) {
+	if standing.Of(f).MayBeForFailback {
 		return findFailedConnector(f)
 	}
 	if isOn, setting, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); known && !isOn {
@@ -224,7 +224,7 @@ func (p downConnector) Finding() *finding.Finding {
 	}
 	if state == snapshot.Paused && f.IsGroupOffsetSyncOn() != tristate.No {
 		fd.Consequence = "It writes no new checkpoints, but still commits its old ones on " + f.Target + "."
-	} else if state != "" && residence.MayHaveLostSource(f) { // it has nothing to translate, and a failover asks for this
+	} else if state != "" && standing.PairOf(f).Outage == standing.SourceLost { // it has nothing to translate, and a failover asks for this
 		fd.Severity = finding.Info
 	}
 	return fd
@@ -234,7 +234,7 @@ func (p downConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
 	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" {
-		if residence.MayHaveLostSource(f) {
+		if standing.PairOf(f).Outage == standing.SourceLost {
 			return repair.StartOnceReachableFix(f, flow.CheckpointConnectorClass)
 		}
 		return repair.StepsFix("Resume the connector.", wait, repair.ResumeStep(flow.CheckpointConnectorClass))
@@ -288,7 +288,7 @@ func createOrDeclareFix(f *flow.Flow) []repair.Fix {
 	fixes[0].Effects = []gate.Effect{{
 		Action: gate.Set, Object: gate.Connector(f.Name(), ""), Field: mm2.KeySyncGroupOffsetsEnabled, Value: "true",
 	}}
-	if residence.IsReturnFlow(f) { // it may serve a failback, in which synced offsets would do harm
+	if standing.PairOf(f).Return == tristate.Yes { // it may serve a failback, in which synced offsets would do harm
 		return slices.Insert(fixes, 0, repair.DeclareRecordsOnlyFix(f))
 	}
 	fixes[0].Text += " " + finding.RecordsOnlyAdvice(f.Name())

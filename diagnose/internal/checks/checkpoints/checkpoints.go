@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -62,7 +62,7 @@ func recreateCheckpointsTopicSteps(f *flow.Flow) []repair.Step {
 
 // remarkOnDisabledSync is for the fix of a filter. MM2D-301 concerns only what passes the filters, so --group would not show it.
 func remarkOnDisabledSync(f *flow.Flow) string {
-	if f.IsGroupOffsetSyncOn() != tristate.No || !residence.JudgesOffsets(f) || !f.SelectedByFlag.Groups {
+	if f.IsGroupOffsetSyncOn() != tristate.No || standing.Of(f).Judged != standing.ByOffsets || !f.SelectedByFlag.Groups {
 		return ""
 	}
 	return " For an offset on " + f.Target + ", the group also needs " + mm2.KeySyncGroupOffsetsEnabled + " = true (MM2D-301)."

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -42,7 +42,7 @@ func findCommitsOnRemoteTopics(f *flow.Flow) check.Problem {
 			p.untranslated = cmp.Or(p.untranslated, untranslatedCheckpoint(f, g.ID, o))
 		}
 	}
-	isOnlyStandby := residence.IsTwoWay(f) && len(f.ReturnedPartitions) == 0
+	isOnlyStandby := standing.PairOf(f).IsTwoWay && len(f.ReturnedPartitions) == 0
 	isWorthNoting := p.count > 0 && !isOnlyStandby && findUnprotectedOffsets(f) == nil
 	if p.untranslated == nil && !isWorthNoting {
 		return nil

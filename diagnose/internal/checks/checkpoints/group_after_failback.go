@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // A failover excludes its groups from the flow, and a failback with kept topic names excludes their topics too. Until the way back
@@ -14,7 +14,7 @@ import (
 // lacksTopics reports whether the flow no longer replicates a topic of the groups either.
 func (p excludedGroups) lacksTopics() bool {
 	isExcluded := func(id string) bool { return slices.Contains(p.ids, id) }
-	return slices.ContainsFunc(residence.GroupsWithoutStandby(p.flow), isExcluded)
+	return slices.ContainsFunc(standing.RosterOf(p.flow).CutOff, isExcluded)
 }
 
 func (p excludedGroups) describeLackOfTopics() string {

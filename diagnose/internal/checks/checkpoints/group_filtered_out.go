@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -88,7 +87,7 @@ func noFailoverEntry(f *flow.Flow, pattern string) finding.IgnoreEntry {
 // it lives on the target, and including it again would sync it both ways (MM2D-310).
 func mayLiveOnTarget(f *flow.Flow, group string) bool {
 	opposite := f.ReverseFlow()
-	if opposite == nil || !residence.IsTwoWay(f) || !f.IsExcludedByUser(group) || standing.GroupOf(f, group).Home != standing.HomeUnknown {
+	if opposite == nil || !standing.PairOf(f).IsTwoWay || !f.IsExcludedByUser(group) || standing.GroupOf(f, group).Home != standing.HomeUnknown {
 		return false
 	}
 	return slices.ContainsFunc(opposite.PartitionsOfGroup(group), flow.GroupPartition.KnownToPassCheckpointFilters)

@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -49,7 +48,7 @@ func HasAnsweredType(f *flow.Flow) bool {
 
 // isTypeInScope is false for a group that has stopped, that consumes no replicated topic, or that also runs on the target.
 func isTypeInScope(f *flow.Flow, g *snapshot.Group) bool {
-	if standing.ScopeOf(f.Model).IsForMove || !residence.JudgesOffsets(f) {
+	if standing.ScopeOf(f.Model).IsForMove || standing.Of(f).Judged != standing.ByOffsets {
 		return false
 	}
 	rows := replicatedRowsOf(f, g)

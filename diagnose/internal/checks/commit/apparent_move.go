@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -51,7 +51,7 @@ func (p apparentMoves) Finding() *finding.Finding {
 	if most := p.skippedIfTests.Max; most != nil && *most > 0 { // the proved minimum is far too low, and would play the risk down
 		fd.Consequence = "If it is a test, a failover skips " + finding.CountBetween(0, *most).WithNoun("record") + "."
 	}
-	if residence.DepartureOf(f).ExplainsStop() {
+	if standing.Of(f).Departure.ExplainsStop() {
 		fd.Consequence += " Besides, " + f.Name() + " is stopped, which is right only after a move."
 	}
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, p.groups[0]), repair.DescribeGroupCommand(f.Src, p.groups[0]))
@@ -84,7 +84,7 @@ func endTestFix(f *flow.Flow, groups []string) (repair.Fix, bool) {
 	}
 	rewind := repair.RewindAfterStopSteps(f, rows)
 	fix.Steps = append(fix.Steps, rewind...)
-	return fix, len(rewind) > 0 && !repair.MayRevertRewind(rows) && !residence.MayBeLeft(f) && !residence.IsTwoWay(f)
+	return fix, len(rewind) > 0 && !repair.MayRevertRewind(rows) && !standing.Of(f).Purpose.MayBeLeft() && !standing.PairOf(f).IsTwoWay
 }
 
 // maxNamedHomes is the number of groups above which a pattern for all of them is easier to read than their names.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -30,7 +29,7 @@ func stopOrExcludeFixes(row flow.GroupPartition, stop, exclude repair.Fix) []rep
 	switch r := standing.GroupOf(f, row.Group); {
 	case r.Assigned.Home == standing.OnTarget:
 		return []repair.Fix{exclude}
-	case residence.MayBeLeft(f): // the gate asks which side is production
+	case standing.Of(f).Purpose.MayBeLeft(): // the gate asks which side is production
 	case r.MayBelongOnTarget():
 		stop.If = gate.NotLivingOn(f.Target, row.Group)
 		stop.Text = fmt.Sprintf("%s If it has moved there, %s instead.", stop.Text, r.HowToAssign())

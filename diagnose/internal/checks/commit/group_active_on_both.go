@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -209,7 +208,7 @@ func stopOneSideFixes(row flow.GroupPartition) []repair.Fix {
 	exclude := repair.ExcludeGroupsFix(f, []string{group}, ifMoved)
 	exclude.Effects = repair.OnGroups(gate.Stop, f.Source, group)
 	stop := stopConsumersFix(f, group, consumers, ifBoth)
-	if rows := f.PartitionsOfGroup(group); slices.ContainsFunc(rows, hasReadAhead) && !residence.MayBeLeft(f) && !repair.MayRevertRewind(rows) {
+	if rows := f.PartitionsOfGroup(group); slices.ContainsFunc(rows, hasReadAhead) && !standing.Of(f).Purpose.MayBeLeft() && !repair.MayRevertRewind(rows) {
 		stop = stopAndRewindFix(f, rows, consumers, ifBoth)
 	}
 	return stopOrExcludeFixes(row, stop, exclude)

@@ -13,7 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -50,7 +49,7 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 // shouldBeSynced also holds while offset sync is off by mistake, since the members would block it as soon as it is on.
 func shouldBeSynced(row flow.GroupPartition) bool {
 	f := row.Flow
-	isMeantToBeOn := residence.JudgesOffsets(f) && f.ReverseFlow() == nil && !f.Ignores(slugs.GroupOffsetSyncDisabled, row.Group, "")
+	isMeantToBeOn := standing.Of(f).Judged == standing.ByOffsets && f.ReverseFlow() == nil && !f.Ignores(slugs.GroupOffsetSyncDisabled, row.Group, "")
 	return f.IsGroupOffsetSyncOn() != tristate.No || offsetbounds.HasFreshState(f) || isMeantToBeOn
 }
 
@@ -164,7 +163,7 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 		closing += " A static member (group.instance.id) stays until its session times out."
 	}
 	stop := stopConsumersFix(f, group, memberList(members), closing)
-	if rows := m.GroupPartitions(); p.runsOnBoth && slices.ContainsFunc(rows, hasReadAhead) && !residence.MayBeLeft(f) {
+	if rows := m.GroupPartitions(); p.runsOnBoth && slices.ContainsFunc(rows, hasReadAhead) && !standing.Of(f).Purpose.MayBeLeft() {
 		stop = stopAndRewindFix(f, rows, memberList(members), closing)
 	}
 	return stopOrExcludeFixes(p.row, stop, excludeGroupsFix(f, m.GroupPartitions(), ifMoved))

@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -20,7 +19,7 @@ var awayFromHome = check.Check{
 
 // findGroupAway reports a group that runs on another cluster than the history or a declaration says.
 func findGroupAway(f *flow.Flow, group string) check.Problem {
-	if !residence.HasAssignments(f) {
+	if standing.PairOf(f).Record == standing.NoHomes {
 		return nil
 	}
 	r, opposite := standing.GroupOf(f, group).Residence, f.ReverseFlow()
@@ -57,7 +56,7 @@ func (p groupAway) Fixes(check.MergedFinding) []repair.Fix {
 	f, assigned := p.flow, p.residence.Assigned
 	isDeclaredOnSource := assigned.Home == standing.OnSource && assigned.By == standing.Declaration
 	runsOnlyOnTarget := f.Dst.GroupHasMembers(p.group) && !p.residence.Runs.Includes(standing.OnSource)
-	if isDeclaredOnSource && runsOnlyOnTarget && !residence.MayBeLeft(f) && !residence.IsTwoWay(f) {
+	if isDeclaredOnSource && runsOnlyOnTarget && !standing.Of(f).Purpose.MayBeLeft() && !standing.PairOf(f).IsTwoWay {
 		ifMoved := fmt.Sprintf("If it lives on %s now, leave it as it is, and correct homes: in .mm2doctor.yaml.", f.Target)
 		return []repair.Fix{{
 			Mode:  mm2.ModeKafka,

@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -35,7 +34,7 @@ func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
-	if residence.PurposeOf(f).NoOffsetsBy == mm2.BySettings || residence.IsForFailback(f) {
+	if standing.Of(f).Purpose.NoOffsetsBy == mm2.BySettings || standing.Of(f).Role == standing.ForFailback {
 		return nil // MM2D-208 reports once that checkpoints are off too, and findUnconfirmedReturnFlow asks about a return flow
 	}
 	if offsetbounds.KeepsUp(row) {
@@ -77,7 +76,7 @@ func willFallBehind(row flow.GroupPartition) bool {
 		return true
 	}
 	mayHaveMoved := standing.RowOf(row).Progress != standing.Stayed
-	hasLeft := standing.RowOf(row).HasLeftSource || mayHaveMoved || residence.MayBeLeft(row.Flow)
+	hasLeft := standing.RowOf(row).HasLeftSource || mayHaveMoved || standing.Of(row.Flow).Purpose.MayBeLeft()
 	return !standing.ScopeOf(row.Flow.Model).IsForMove && !hasLeft && outcome.LeftoverOf(row) == outcome.NoLeftover
 }
 
@@ -212,5 +211,5 @@ func enableOrDeclareFix(f *flow.Flow) []repair.Fix {
 // mayHaveReturnedPartitions reports whether any group, selected or not, may consume a topic that came from the target.
 func mayHaveReturnedPartitions(f *flow.Flow) bool {
 	isNarrowed := f.SelectedByFlag.Groups || f.SelectedByFlag.Topics
-	return len(f.ReturnedPartitions) > 0 || isNarrowed && !residence.MayBeReturnFlow(f) && f.HasRecordsFromTarget()
+	return len(f.ReturnedPartitions) > 0 || isNarrowed && standing.PairOf(f).Return == tristate.No && f.HasRecordsFromTarget()
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -25,7 +24,7 @@ var standbyLost = check.Check{
 // offsets at which they left, so the flow itself looks sound.
 func findGroupsWithoutStandby(f *flow.Flow) check.Problem {
 	var p groupsWithoutStandby
-	for _, id := range residence.GroupsLeftWithoutStandby(f) {
+	for _, id := range standing.RosterOf(f).LeftWithoutStandby {
 		if f.Ignores(slugs.GroupWithoutStandby, id, "") {
 			continue
 		}
@@ -64,7 +63,7 @@ func (p groupsWithoutStandby) Finding() *finding.Finding {
 // existingFlow returns the flow that already leads from the groups' one home to their former standby, or nil.
 func (p groupsWithoutStandby) existingFlow() *flow.Flow {
 	flows := p.flow.Model.FlowsBetween(p.homes[0], p.flow.Target)
-	if len(p.homes) > 1 || len(flows) == 0 || !residence.LeadsToStandby(flows[0]) {
+	if len(p.homes) > 1 || len(flows) == 0 || standing.Of(flows[0]).Role != standing.ToStandby {
 		return nil
 	}
 	return flows[0]

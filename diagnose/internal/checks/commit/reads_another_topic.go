@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
@@ -88,7 +87,7 @@ func (p unprefixedSubscription) Fixes(check.MergedFinding) []repair.Fix {
 	stopTest.Text = fmt.Sprintf("If the consumers on %s are a test, stop them or give them a group ID of their own: under this "+
 		"one, a failover would skip what they read. For the move itself: %s", f.Target, text)
 	stopTest.Effects = repair.OnGroups(gate.Stop, f.Target, row.Group)
-	if residence.MayBeLeft(f) || standing.GroupOf(f, row.Group).MayBelongOnTarget() {
+	if standing.Of(f).Purpose.MayBeLeft() || standing.GroupOf(f, row.Group).MayBelongOnTarget() {
 		// The gate may put the stop under a condition, and real consumers need the subscription all the same.
 		return []repair.Fix{subscribe[0], stopTest}
 	}

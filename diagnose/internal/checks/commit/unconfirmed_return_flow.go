@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -21,7 +21,7 @@ var unconfirmedReturnFlow = check.Check{
 // findUnconfirmedReturnFlow asks what a flow is for that syncs no offsets, although groups live on its source. It is set up as for
 // a failback, but no recorded move confirms that.
 func findUnconfirmedReturnFlow(f *flow.Flow) check.Problem {
-	groups := slices.DeleteFunc(residence.GroupsAwaitingPurpose(f), func(id string) bool {
+	groups := slices.DeleteFunc(slices.Clone(standing.RosterOf(f).AwaitingPurpose), func(id string) bool {
 		return !f.IsGroupSelected(id) || f.Ignores(slugs.GroupOffsetSyncDisabled, id, "")
 	})
 	if len(groups) == 0 {

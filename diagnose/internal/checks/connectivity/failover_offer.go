@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -35,9 +35,9 @@ func lostSourceFixes(model *flow.Model, lost *flow.Cluster) []repair.Fix {
 // signOfFailover returns a sentence about what shows that groups have left the flow's source, or "" if nothing does.
 func signOfFailover(f *flow.Flow) string {
 	switch {
-	case residence.HasRecordedFailover(f):
+	case standing.PairOf(f).Record == standing.FailedOver:
 		return "The history has a failover from " + f.Source + " to " + f.Target + "."
-	case residence.AllKnownGroupsRunOnTarget(f):
+	case standing.RosterOf(f).AllRunOnTarget:
 		return "Every known group of " + f.Source + " has members on " + f.Target + "."
 	}
 	return ""
@@ -53,12 +53,12 @@ func flowsFrom(model *flow.Model, lost *flow.Cluster) []*flow.Flow {
 // standbyFlowsFrom returns the flows along which the lost cluster's groups may fail over. There is none once they have left by one.
 func standbyFlowsFrom(model *flow.Model, lost *flow.Cluster) []*flow.Flow {
 	flows := slices.DeleteFunc(flowsFrom(model, lost), func(f *flow.Flow) bool {
-		return residence.PurposeOf(f).IsOptedOutOfOffsets() && !residence.HasRecordedFailover(f)
+		return standing.Of(f).Role == standing.ForRecords && standing.PairOf(f).Record != standing.FailedOver
 	})
 	if slices.ContainsFunc(flows, func(f *flow.Flow) bool { return signOfFailover(f) != "" }) {
 		return nil
 	}
-	return slices.DeleteFunc(flows, residence.AllKnownGroupsLiveElsewhere)
+	return slices.DeleteFunc(flows, allKnownGroupsLiveElsewhere)
 }
 
 // failoversFrom returns a failover for each standby of the lost cluster.
@@ -114,7 +114,7 @@ func lacksOwnTopics(f *flow.Flow) bool {
 // isUnprepared reports whether only the checkpoints are left of a one-way flow. cutover is needed where a state file or
 // a history says more, and where groups may live on either cluster.
 func isUnprepared(f *flow.Flow) bool {
-	return f.Src.ConnectionFailure != nil && f.StateFile() == "" && f.Moves == nil && !residence.IsTwoWay(f)
+	return f.Src.ConnectionFailure != nil && f.StateFile() == "" && f.Moves == nil && !standing.PairOf(f).IsTwoWay
 }
 
 // failoverWithoutFlow returns the failover for a user who specified only the bootstrap servers of two clusters. No flow
@@ -197,3 +197,5 @@ func describeStandby(f *flow.Flow) string {
 	}
 	return strings.TrimSpace(text + ". " + describeSavedGroups(f))
 }
+
+func allKnownGroupsLiveElsewhere(f *flow.Flow) bool { return standing.RosterOf(f).AllLiveElsewhere }

@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -31,7 +30,7 @@ type earlierFeedRecords struct {
 
 func findUnsavedBehindEarlierFeed(f *flow.Flow) check.Problem {
 	p := earlierFeedRecords{flow: f, earlierSource: otherFeederOf(f)}
-	if p.earlierSource == "" || !f.EffectiveReplicationPolicy().KeepsNames() || !residence.LeadsToStandby(f) {
+	if p.earlierSource == "" || !f.EffectiveReplicationPolicy().KeepsNames() || standing.Of(f).Role != standing.ToStandby {
 		return nil
 	}
 	isCounted := map[kafka.TopicPartition]bool{}
@@ -77,7 +76,7 @@ func countBeforeFirstRecord(row flow.GroupPartition) int64 {
 // under that very name. cutover check then starts the flow where that topic ends.
 func continuesEarlierFeed(f *flow.Flow, topic string) bool {
 	_, isReplica, _ := f.EffectiveReplicationPolicy().TopicSource(topic)
-	return isReplica && f.EffectiveReplicationPolicy().PrefixesNames() && f.Dst.Topic(topic) != nil && residence.PurposeOf(f).IsOptedOutOfOffsets()
+	return isReplica && f.EffectiveReplicationPolicy().PrefixesNames() && f.Dst.Topic(topic) != nil && standing.Of(f).Role == standing.ForRecords
 }
 
 // beginsAfterShorterName reports whether a detour has fewer offsets than its source topic, because it only continues the topic

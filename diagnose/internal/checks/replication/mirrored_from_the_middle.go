@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -151,7 +151,7 @@ func (p lateStart) Finding() *finding.Finding {
 		Consequence: fmt.Sprintf("Offsets %d to %d were not replicated to %s, and no committed offset in that range "+
 			"can be translated.", p.logStart, p.first-1, f.Target),
 	}
-	if residence.IsJudgedByRecordsAlone(f) { // no group shows the harm, and the records are all that the flow is for
+	if standing.Of(f).Judged == standing.ByRecordsAlone { // no group shows the harm, and the records are all that the flow is for
 		fd.Severity = finding.Error
 	}
 	fd.AddEvidence("first record mirrored", p.first)
@@ -192,7 +192,7 @@ func (p lateStart) Fixes(m check.MergedFinding) []repair.Fix {
 		Text: fmt.Sprintf("If the gap is intended, let each group consume past offset %d on %s before a failover. "+
 			"Then list this finding under `ignore` in .mm2doctor.yaml.", p.first, f.Source),
 	}
-	if residence.IsJudgedByRecordsAlone(f) {
+	if standing.Of(f).Judged == standing.ByRecordsAlone {
 		entry := finding.IgnoreEntry{Rule: codes.ReplicatedFromTheMiddle.String(), Flow: f.Name(), Reason: "not-needed"}
 		accept.Text = "If the gap is intended, put this in .mm2doctor.yaml: " + finding.IgnoreLine(entry) + "."
 	}

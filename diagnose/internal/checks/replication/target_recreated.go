@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -23,7 +22,7 @@ var targetRecreated = check.Check{
 // isJudgedWithoutGroups takes the partitions of a flow for records that no group stands for. In a standby, a recreated topic
 // is judged by what it does to the groups.
 func isJudgedWithoutGroups(model *flow.Model, s flow.CheckSubject) bool {
-	isForRecords := residence.PurposeOf(s.Flow).IsOptedOutOfOffsets() && !standing.ScopeOf(model).IsForMove
+	isForRecords := standing.Of(s.Flow).Role == standing.ForRecords && !standing.ScopeOf(model).IsForMove
 	return isForRecords && isJudgedForGaps(model, s) && len(s.Flow.GroupsOnPartition(s.Topic, s.Row.Part)) == 0
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -36,7 +36,7 @@ func Find(f *flow.Flow) []Sign {
 	found := slices.Concat(sourceConnectorWithoutTasks(f), topicsWithoutLeader(f), topicsTakenForInternal(f), missingTargetTopics(f), rewoundSyncs(f))
 	// In an active/standby pair, only the flow that leads away from the groups has offsets to translate.
 	leadsToActiveSide := f.IsGroupOffsetSyncOn() == tristate.No && f.ReverseFlow() != nil && f.ReverseFlow().IsGroupOffsetSyncOn() == tristate.Yes
-	if !residence.JudgesOffsets(f) || leadsToActiveSide {
+	if standing.Of(f).Judged != standing.ByOffsets || leadsToActiveSide {
 		return found
 	}
 	return slices.Concat(found, missingSyncs(f), expiringSyncs(f), checkpointConnectorWithoutTasks(f), missingCheckpoints(f), ofGroups(f))

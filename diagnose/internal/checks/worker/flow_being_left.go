@@ -13,7 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -23,7 +23,7 @@ import (
 // flowBeingLeft is a stopped flow whose groups, or some of them, consume on the target, although no move is recorded.
 type flowBeingLeft struct {
 	flow     *flow.Flow
-	move     *residence.UnrecordedMove
+	move     *standing.UnrecordedMove
 	stranded []string // see strandedGroups
 }
 
@@ -144,8 +144,8 @@ func adviceForStrandedGroups(f *flow.Flow) string {
 
 // strandedGroups returns the groups that have not moved and lack a safe and recent offset on the target, if MirrorMaker 2 will not
 // give them one.
-func strandedGroups(f *flow.Flow, move *residence.UnrecordedMove) []string {
-	if !activity.StatusOf(f).AreCheckpointsAtRest() || !residence.JudgesOffsets(f) {
+func strandedGroups(f *flow.Flow, move *standing.UnrecordedMove) []string {
+	if !activity.StatusOf(f).AreCheckpointsAtRest() || standing.Of(f).Judged != standing.ByOffsets {
 		return nil
 	}
 	rows := lists.Filter(f.GroupPartitions, func(row flow.GroupPartition) bool {
@@ -178,7 +178,7 @@ func translateSteps(f *flow.Flow, groups []string) []repair.Step {
 // answersOnProduction gives a fix to each answer, since only the operator knows whether the consumers on the target are the real
 // ones. The likelier answer comes first: producers on the target speak for a move.
 func answersOnProduction(f *flow.Flow, stranded []string) []repair.Fix {
-	d := residence.DepartureOf(f)
+	d := standing.Of(f).Departure
 	if d.IsSettled() && !d.Move.HasNewerRecords {
 		stay := stayOnTargetFix(f, stranded)
 		stay.If = gate.Condition{}
@@ -211,8 +211,8 @@ func keepStoppedAdvice(f *flow.Flow) string {
 // stayOnTargetFix ends with the record of the failover, since cutover status then has the export of the lost records and the way back.
 func stayOnTargetFix(f *flow.Flow, stranded []string) repair.Fix {
 	fix := repair.Fix{Mode: mm2.ModeKafka, If: gate.ProductionMovedTo(f.Target), Text: keepStoppedAdvice(f), Steps: translateSteps(f, stranded)}
-	switch d := residence.DepartureOf(f); {
-	case d.Stop != residence.Retired:
+	switch d := standing.Of(f).Departure; {
+	case d.Stop != standing.Retired:
 		fix.Text += fmt.Sprintf(" If production will never move back, put `homes: {\"*\": %s}` in .mm2doctor.yaml instead of recording the failover.", f.Target)
 	case d.IsSettled():
 		fix.Text += " " + acceptanceAdvice(f) + " To move back, see mm2doctor explain way-back."

@@ -14,7 +14,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -72,7 +71,7 @@ func awaitsDiscovery(row flow.GroupPartition) bool {
 // needsCheckpoints includes a group that has nothing outstanding, since it may consume again. A move sets the offsets itself.
 func needsCheckpoints(row flow.GroupPartition) bool {
 	f := row.Flow
-	isMeantToRun := residence.JudgesOffsets(f) && !standing.ScopeOf(f.Model).IsForMove && !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
+	isMeantToRun := standing.Of(f).Judged == standing.ByOffsets && !standing.ScopeOf(f.Model).IsForMove && !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
 	hasLeft := row.ActiveOnTarget() || standing.RowOf(row).Progress != standing.Stayed
 	return isMeantToRun && row.KnownToPassCheckpointFilters() && !hasLeft && !offsetbounds.KeepsUp(row)
 }
@@ -83,7 +82,7 @@ func needsCommits(row flow.GroupPartition) bool {
 
 // findFrozenRow reports a group that depends on a job whose interval is so long that the job is in effect off.
 func findFrozenRow(row flow.GroupPartition) check.Problem {
-	if row.Part < 0 || residence.MayBeLeft(row.Flow) || outcome.LeftoverOf(row) != outcome.NoLeftover {
+	if row.Part < 0 || standing.Of(row.Flow).Purpose.MayBeLeft() || outcome.LeftoverOf(row) != outcome.NoLeftover {
 		return nil
 	}
 	jobs := slices.DeleteFunc(slices.Clone(jobsInEffectOff(row.Flow)), func(j periodicJob) bool { return !j.isNeededBy(row) })

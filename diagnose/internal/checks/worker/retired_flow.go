@@ -10,9 +10,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // kindExpectedStop keeps the finding about a flow that is meant to be stopped from being merged with one about a fault.
@@ -21,7 +22,7 @@ const kindExpectedStop = "expected stop"
 // retiredFlow is a flow that is stopped after its groups have left the source.
 type retiredFlow struct {
 	flow       *flow.Flow
-	retirement *residence.Retirement
+	retirement *standing.Retirement
 }
 
 func (p retiredFlow) Finding() *finding.Finding {
@@ -61,10 +62,10 @@ func (p retiredFlow) Finding() *finding.Finding {
 		}
 		fd.Consequence = fmt.Sprintf("Either the flow was stopped on purpose after a failover, or it stopped too "+
 			"early and the groups on %s are missing records.", f.Target)
-		switch d := residence.DepartureOf(f); {
+		switch d := standing.Of(f).Departure; {
 		case d.Move != nil && d.Move.HasNewerRecords:
 			fd.Consequence = describeNewerRecords(f)
-		case d.IsSettled(), residence.HasRecordedFailover(f):
+		case d.IsSettled(), standing.PairOf(f).Record == standing.FailedOver:
 			fd.Consequence = "Consumers on " + f.Target + " never receive these records."
 		}
 	}
@@ -99,7 +100,7 @@ func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 	if !r.IsAccountedFor && f.Moves != nil { // cutover status has the next steps, such as saving the records
 		stay := &fixes[slices.IndexFunc(fixes, func(x repair.Fix) bool { return x.If != gate.ProductionStillOn(f.Source) })]
 		stay.Text, stay.Steps = keepStoppedAdvice(f)+" Save the records that are left. "+acceptanceAdvice(f), keep.Steps
-		if residence.HasRecordedFailover(f) {
+		if standing.PairOf(f).Record == standing.FailedOver {
 			stay.If = gate.Condition{}
 			fixes = []repair.Fix{*stay}
 		}
@@ -113,5 +114,5 @@ func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 
 // mayHaveHistory allows for a history that was not given: a return flow is mostly of cutover's making.
 func mayHaveHistory(f *flow.Flow) bool {
-	return f.Moves != nil || f.ReverseFlow() != nil || residence.MayBeReturnFlow(f)
+	return f.Moves != nil || f.ReverseFlow() != nil || standing.PairOf(f).Return != tristate.No
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -25,8 +25,8 @@ var process = check.Check{Code: codes.SourceConnectorNotWorking}.OnFlow(findStop
 
 // findStoppedReplication reports a flow that is stopped on purpose, or a source connector that is down.
 func findStoppedReplication(f *flow.Flow) check.Problem {
-	switch d := residence.DepartureOf(f); {
-	case d.Stop == residence.Retired:
+	switch d := standing.Of(f).Departure; {
+	case d.Stop == standing.Retired:
 		return retiredFlow{f, d.Retirement}
 	case d.ExplainsStop():
 		return flowBeingLeft{f, d.Move, strandedGroups(f, d.Move)}
@@ -58,13 +58,13 @@ func (p missingSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 
 // findStoppedProcess reports a MirrorMaker 2 that is not running at all. Its tasks keep their last state in the status topic.
 func findStoppedProcess(f *flow.Flow) check.Problem {
-	if lost := findLostClusters(f); lost != nil && !residence.DepartureOf(f).ExplainsStop() {
+	if lost := findLostClusters(f); lost != nil && !standing.Of(f).Departure.ExplainsStop() {
 		return lost
 	}
 	switch liveness, why := activity.StatusOf(f).Process, activity.StatusOf(f).Evidence; {
-	case liveness < activity.LivenessLeft, residence.DepartureOf(f).ExplainsStop():
+	case liveness < activity.LivenessLeft, standing.Of(f).Departure.ExplainsStop():
 		return nil
-	case residence.MayHaveLostSource(f):
+	case standing.PairOf(f).Outage == standing.SourceLost:
 		return stoppedWithSource{flow: f, why: why}
 	default:
 		return stoppedProcess{flow: f, why: why}
@@ -96,7 +96,7 @@ func (p stoppedWithSource) Fixes(check.MergedFinding) []repair.Fix {
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
 func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if residence.DepartureOf(f).ExplainsStop() || activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
+	if standing.Of(f).Departure.ExplainsStop() || activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		return nil
 	}
 	switch liveness := activity.StatusOf(f).Process; liveness {
@@ -138,7 +138,7 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 	}
 	if state := activity.PausedOrStoppedState(f, flow.SourceConnectorClass); state != "" {
 		fd.Title = "The {connector} {is|are} " + strings.ToLower(string(state))
-		if residence.MayHaveLostSource(f) { // it has nothing to replicate, and a failover asks for this
+		if standing.PairOf(f).Outage == standing.SourceLost { // it has nothing to replicate, and a failover asks for this
 			fd.Severity, fd.Notice = finding.Info, f.Name()+" is "+strings.ToLower(string(state))+"; after a failover, keep it so"
 		}
 	}
@@ -149,7 +149,7 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
-		if residence.MayHaveLostSource(f) {
+		if standing.PairOf(f).Outage == standing.SourceLost {
 			return repair.StartOnceReachableFix(f, flow.SourceConnectorClass)
 		}
 		text, resume := "Resume the connector.", repair.ResumeStep(flow.SourceConnectorClass)

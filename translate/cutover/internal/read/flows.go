@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -21,7 +21,7 @@ func (r *Reader) Pair(ctx context.Context, s *situation.Situation) {
 	hasGroups := needsHomes || enabled == 2
 	s.Flows, s.IsTwoWay = r.FlowsWithGroups(ctx, s, hasGroups), false
 	for _, f := range s.Flows {
-		s.IsTwoWay = residence.Pairing{IsOppositeDisabled: enabled < described}.IsTwoWay(f)
+		s.IsTwoWay = standing.Pairing{IsOppositeDisabled: enabled < described}.IsTwoWay(f)
 	}
 
 	// The flows may turn out to be two-way although the input enables only one. The groups are then needed after all.

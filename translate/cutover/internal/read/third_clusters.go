@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -114,10 +114,10 @@ func (r *Reader) standbysOfUnread(ctx context.Context, s *situation.Situation, s
 		if here.IsRead() {
 			continue
 		}
-		other, flows := s.History.OtherCluster(alias), nameset.Filter(model.FlowsFrom(alias), residence.LeadsToStandby)
+		other, flows := s.History.OtherCluster(alias), nameset.Filter(model.FlowsFrom(alias), leadsToStandby)
 		toThird := nameset.Filter(flows, func(f *flow.Flow) bool { return f.Target != other })
 		switch {
-		case slices.ContainsFunc(toThird, residence.HasRecordedFailover):
+		case slices.ContainsFunc(toThird, hasRecordedFailover):
 			standbys[alias] = nil
 		case len(toThird) < len(flows) && seen[other].IsRead():
 		case len(flows) == 0 && len(s.Described) > 0: // only the way back is left
@@ -128,3 +128,7 @@ func (r *Reader) standbysOfUnread(ctx context.Context, s *situation.Situation, s
 	}
 	return standbys
 }
+
+func hasRecordedFailover(f *flow.Flow) bool { return standing.PairOf(f).Record == standing.FailedOver }
+
+func leadsToStandby(f *flow.Flow) bool { return standing.Of(f).Role == standing.ToStandby }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/advice"
@@ -71,7 +71,7 @@ func RefuseFlowForRecords(s *situation.Situation, model *flow.Model) error {
 		why = "so declared under purpose"
 	}
 	var advice string
-	for _, f := range nameset.Filter(model.FlowsFrom(id.Source), residence.LeadsToStandby) {
+	for _, f := range nameset.Filter(model.FlowsFrom(id.Source), leadsToStandby) {
 		standby := mm2.FlowID{Source: f.Source, Target: f.Target}
 		command := s.RunCommand(&history.Wave{Name: s.Wave.Name}, "--flow", standby.FlagValue(), "--source-lost")
 		advice += fmt.Sprintf("\nTo fail over to the standby %q:\n  %s", f.Target, command)
@@ -79,3 +79,5 @@ func RefuseFlowForRecords(s *situation.Situation, model *flow.Model) error {
 	return cutover.Refusef("%s is for records only (%s); nothing was written.%s\nIf the groups must go to %q, declare `%[1]s: standby` "+
 		"under purpose in .mm2doctor.yaml", id, why, advice, id.Target)
 }
+
+func leadsToStandby(f *flow.Flow) bool { return standing.Of(f).Role == standing.ToStandby }

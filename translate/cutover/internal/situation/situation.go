@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -91,7 +91,7 @@ func (s *Situation) IsDeclaredForRecords(id mm2.FlowID) bool {
 }
 
 // IsForRecords reports whether the settings of a flow say that it carries no group offsets.
-func IsForRecords(f *flow.Flow) bool { return residence.PurposeOf(f).IsOptedOutOfOffsets() }
+func IsForRecords(f *flow.Flow) bool { return standing.Of(f).Role == standing.ForRecords }
 
 // IsFirstMove reports whether the move takes groups that no move has brought to its source.
 func (s *Situation) IsFirstMove(groups []string) bool { return s.Previous == nil && len(groups) > 0 }
