@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -20,7 +19,7 @@ func modelWithoutLeftoverMembers(s *snapshot.Snapshot, o Options) (*flow.Model, 
 	model := newModel(s, o)
 	var notes []finding.NotChecked
 	for _, f := range model.AllFlows {
-		groups := residence.GroupsWithLeftoverMembers(f, o.ReadableSince)
+		groups := standing.GroupsWithLeftoverMembers(f, o.ReadableSince)
 		if len(groups) == 0 {
 			continue
 		}

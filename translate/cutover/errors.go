@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -56,7 +56,7 @@ type DisputedMoveError struct {
 
 func (e *DisputedMoveError) Error() string {
 	if e.Move.IsDisputed() {
-		return residence.DescribeDispute(&e.Move) + "; nothing was written"
+		return standing.DescribeDispute(&e.Move) + "; nothing was written"
 	}
 	return fmt.Sprintf("%q has other offsets for %s than wave %s moved, and it is unknown whether they were "+
 		"committed before or after it; nothing was written", e.Move.From, flow.JoinTruncated(e.Move.Undated, 5), e.Move.Wave)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -26,8 +26,8 @@ func groupsCheckpointedBy(v *flow.Flow) map[string]bool {
 }
 
 // pollOf returns what this round has noticed of a group. The opposite flow's checkpoints count only the first time.
-func (f *Follower) pollOf(g *group) residence.Poll {
-	poll := residence.Poll{IsKnownOnlyByCheckpoints: f.checkpointedOnTarget[g.id] && len(g.translations) == 0}
+func (f *Follower) pollOf(g *group) standing.Poll {
+	poll := standing.Poll{IsKnownOnlyByCheckpoints: f.checkpointedOnTarget[g.id] && len(g.translations) == 0}
 	poll.WasFollowedFromTarget = f.takeOrigin(g)
 	delete(f.checkpointedOnTarget, g.id)
 	for _, o := range g.source {
@@ -41,7 +41,7 @@ func (f *Follower) pollOf(g *group) residence.Poll {
 // forgetTraces is for a group without offsets on either cluster, whose id is free for a new group.
 func (f *Follower) forgetTraces(g *group) {
 	f.takeOrigin(g)
-	g.memory, g.usedOnTarget = residence.Memory{}, false
+	g.memory, g.usedOnTarget = standing.Memory{}, false
 }
 
 // isGuardedByMemory reports whether the group's residence remembers on which cluster of a two-way pair it has run.

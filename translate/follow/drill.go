@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // follow leaves a group alone during a drill, and while it is open whether the group's last move was one. Its offsets are
@@ -48,7 +48,7 @@ func drillStatus(v *flow.Flow, group string) GroupStatus {
 	move := v.Moves.UnconfirmedMoveOf(group)
 	reason := fmt.Sprintf("wave %s failed it over to %q, and nothing shows yet that this was no drill", move.Wave, move.To)
 	if move.IsDisputed() {
-		reason = residence.DescribeDispute(move)
+		reason = standing.DescribeDispute(move)
 	}
 	return GroupStatus{
 		State:  StateRefused,

@@ -9,7 +9,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -75,7 +74,7 @@ type group struct {
 	// These are used only in a two-way flow.
 	// mayFailBack is set if a failback in the history would be newer than follow's last look at the group.
 	mayFailBack bool
-	memory      residence.Memory
+	memory      standing.Memory
 
 	// isBusy is set if its last translated commit was a large advance in some partition, and it has not rested since.
 	isBusy             bool

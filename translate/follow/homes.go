@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -128,7 +127,7 @@ func (f *Follower) residenceOf(g *group) standing.Residence {
 	if !f.isTwoWay && standing.PairOf(f.pair).Record == standing.NoHomes {
 		return standing.Residence{Target: standing.Standby} // this saves the work: only an assignment could change it
 	}
-	return residence.Observer{IsTwoWay: f.isTwoWay, Memory: g.memory}.Of(f.pair, g.id)
+	return standing.Observer{IsTwoWay: f.isTwoWay, Memory: g.memory}.Of(f.pair, g.id)
 }
 
 // reviseFailover clears hasFailedOver if the group is back on the source, or the history explains its commits on the target.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
@@ -16,8 +15,8 @@ import (
 // them until their sessions time out.
 func (f *Follower) noteLeftoverMembers(groups []*group, now time.Time) {
 	var ids []string
-	if now.Sub(f.readableSince).Milliseconds() < residence.LeftoverMembersMs {
-		ids = residence.GroupsWithLeftoverMembers(f.pair, f.readableSince.UnixMilli())
+	if now.Sub(f.readableSince).Milliseconds() < standing.LeftoverMembersMs {
+		ids = standing.GroupsWithLeftoverMembers(f.pair, f.readableSince.UnixMilli())
 	}
 	for _, g := range groups {
 		_, isLeftover := slices.BinarySearch(ids, g.id)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -39,7 +38,7 @@ func ProducedTopics(topics []TopicMove) []string {
 // of the topics have moved. The task has Topics if these no longer reach that cluster, and Groups if it was their standby and
 // they have no other.
 func FeedTasks(model *flow.Model, home string, moved Set, others []OtherFlow) (tasks []Task) {
-	unprotected := slices.DeleteFunc(slices.Clone(moved.Groups), func(id string) bool { return residence.HasStandby(model, home, id) })
+	unprotected := slices.DeleteFunc(slices.Clone(moved.Groups), func(id string) bool { return standing.HasStandby(model, home, id) })
 	for _, other := range others {
 		t := Task{Kind: TaskChangeFeed, From: home, To: other.Target}
 		arrives := func(r flow.Route) bool { return model.IsSameCluster(r.To.Cluster, other.Target) }

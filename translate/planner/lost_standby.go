@@ -3,7 +3,7 @@ package planner
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
@@ -27,7 +27,7 @@ func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
 	if hasStay && !stay.HasRun && !isTwoWay && !p.to.GroupHasConsumed(id) {
 		return false
 	}
-	return residence.MayHaveLostOnlyStandby(p.flow, id, topics, isTwoWay)
+	return standing.MayHaveLostOnlyStandby(p.flow, id, topics, isTwoWay)
 }
 
 // withoutAdvance keeps a group that may live on the target at its commit there.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -13,7 +13,7 @@ func (w wouldCarryDrillHome) describe(d *Draft) message {
 	if w.disputed != nil {
 		return message{
 			reason: fmt.Sprintf("%s. If that move was a drill, group %s would skip what the test consumers have read",
-				residence.DescribeDispute(w.disputed), w.groupID()),
+				standing.DescribeDispute(w.disputed), w.groupID()),
 			fix: advise("Say whether it was a drill; mm2doctor cutover status prints a command for each answer"),
 		}
 	}
@@ -30,7 +30,7 @@ func (p *drafter) disputeCaveats() (caveats []plan.Caveat) {
 		if move.IsDisputed() {
 			caveats = append(caveats, plan.Caveat{
 				Kind: plan.CaveatGroupsAway,
-				Message: residence.DescribeDispute(&move) +
+				Message: standing.DescribeDispute(&move) +
 					". Say whether that move was a drill; mm2doctor cutover status prints a command for each answer",
 				Subjects: groupSubjects(move.Groups),
 			})

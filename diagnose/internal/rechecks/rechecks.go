@@ -16,7 +16,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -43,7 +42,7 @@ func leftoverMemberRechecks(model *flow.Model) []flow.RecheckRequest {
 	if isPolling := model.LagHistory != nil; !standing.ScopeOf(model).DisregardsMembers || !standing.ScopeOf(model).IsWholeDiagnosis || isPolling || isInQuestion {
 		return nil
 	}
-	return []flow.RecheckRequest{{AfterMs: residence.LeftoverMembersMs}}
+	return []flow.RecheckRequest{{AfterMs: standing.LeftoverMembersMs}}
 }
 
 // errorRechecks requests a snapshot that confirms an error on the clusters.

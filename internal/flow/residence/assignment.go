@@ -2,7 +2,6 @@ package residence
 
 import (
 	"slices"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
@@ -22,9 +21,6 @@ const (
 	Declaration           // homes: in the settings file
 	Drill                 // a recorded drill, whose standby is the other cluster
 )
-
-// IsDrillOverdue reports whether a drill of this age was probably forgotten. Its groups have no usable standby meanwhile.
-func IsDrillOverdue(age time.Duration) bool { return age > 24*time.Hour }
 
 // assignmentOf lets the history outrank a declaration, which a move outdates. A group of both clusters never moves.
 func assignmentOf(f *flow.Flow, group string) Assignment {

@@ -45,24 +45,24 @@ func isSignOfConsumer(a committer.Author) bool {
 	return a.MayBe(committer.Consumer) && !a.MayBe(committer.MirrorMaker)
 }
 
-// Place compares the cluster on which the history expects a group with the other one.
-func Place(expected, other Sighting) Placement {
+// Against compares the cluster on which the history expects a group with the other one.
+func (s Sighting) Against(other Sighting) Placement {
 	switch {
-	case other.IsRunning() && expected.IsRunning():
+	case other.IsRunning() && s.IsRunning():
 		return RunsOnBoth
 	case other.IsRunning():
 		return RunsElsewhere
 	}
 	hasReturned := slices.ContainsFunc(other.SinceMove, func(a committer.Author) bool {
 		// While the group may have members, a tool may be keeping the other cluster as its standby.
-		return a.Is(committer.Consumer) || isSignOfConsumer(a) && expected.IsRead && !expected.HasMembers
+		return a.Is(committer.Consumer) || isSignOfConsumer(a) && s.IsRead && !s.HasMembers
 	})
 	switch {
-	case hasReturned && (expected.MayHaveResumed() || !expected.IsRead):
+	case hasReturned && (s.MayHaveResumed() || !s.IsRead):
 		return CommittedOnBoth
 	case hasReturned:
 		return RunsElsewhere
-	case expected.LacksOffsets && !expected.IsRunning():
+	case s.LacksOffsets && !s.IsRunning():
 		return OffsetsAreAmiss
 	}
 	return AsRecorded

@@ -1,13 +1,6 @@
 package residence
 
-import (
-	"fmt"
-	"time"
-
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-)
+import "github.com/mm2doctor/mm2doctor/internal/flow"
 
 // MayHaveStayed reports whether a group's production may still be on the cluster that the history says it has left. Its
 // offsets there must then not be raised: it would skip what test consumers have read on the other cluster.
@@ -26,11 +19,4 @@ func MayHaveStayed(f *flow.Flow, group string) bool {
 	isExcluded := forward != nil && forward.IsExcludedByUser(group)
 	hasReturnFlow := back != nil && isReturnFlow(back)
 	return move.IsDisputed() || !isExcluded && !hasReturnFlow
-}
-
-// DescribeDispute says why a move is disputed. All commands use these words.
-func DescribeDispute(m *snapshot.UnconfirmedMove) string {
-	return fmt.Sprintf("wave %s moved %s to %q at %s, but %q has newer commits of %s", m.Wave,
-		finding.CountWithNoun(len(m.Groups), "group"), m.To, time.UnixMilli(m.WrittenAt).UTC().Format(time.RFC3339),
-		m.From, flow.JoinTruncated(m.Committing, 5))
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -79,21 +79,21 @@ func correctStatus(s *situation.Situation, g *history.GroupStatus, seen sighting
 	placement := seen.Place(h, g.Group)
 	g.IsAwayFromHome = s.IsAway(g.Group)
 	if g.Wave != "" { // the move may be under way, and the history says where to expect it then
-		g.IsAwayFromHome = placement == residence.RunsOnBoth || placement == residence.RunsElsewhere
+		g.IsAwayFromHome = placement == standing.RunsOnBoth || placement == standing.RunsElsewhere
 	}
 
 	switch placement {
-	case residence.RunsOnBoth:
+	case standing.RunsOnBoth:
 		g.State = history.ActiveOnBoth
-	case residence.RunsElsewhere:
+	case standing.RunsElsewhere:
 		if g.Wave != "" {
 			g.State = history.WrongCluster
 		} else if g.State != history.AtHomeOnTarget {
 			g.State, g.Cluster = history.OnTarget, h.Home.Target
 		}
-	case residence.CommittedOnBoth:
+	case standing.CommittedOnBoth:
 		g.Problem = history.CommittedOnBoth
-	case residence.OffsetsAreAmiss:
+	case standing.OffsetsAreAmiss:
 		g.Problem = history.OffsetsChanged
 	}
 }

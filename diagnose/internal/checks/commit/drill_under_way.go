@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -44,7 +44,7 @@ func (p openDrill) Finding() *finding.Finding {
 			p.drill.Wave, flow.JoinTruncated(p.drill.Groups, 5), p.drill.Standby, finding.FormatAge(ageMs)),
 		Consequence: "A failover by cutover rewinds these offsets. Any other skips what the test consumers have read.",
 	}
-	if residence.IsDrillOverdue(time.Duration(ageMs) * time.Millisecond) {
+	if standing.IsDrillOverdue(time.Duration(ageMs) * time.Millisecond) {
 		fd.Severity = finding.Error
 	}
 	fd.AddEvidence("groups in the drill", len(p.drill.Groups))

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -47,7 +47,7 @@ type disputedMove struct {
 func (p disputedMove) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Kind:  finding.KindQuestion,
-		Cause: residence.DescribeDispute(p.move),
+		Cause: standing.DescribeDispute(p.move),
 		Consequence: fmt.Sprintf("If it was a drill, the offsets on %s skip what the test consumers have read. "+
 			"Otherwise stragglers on %s process records a second time.", p.move.To, p.move.From),
 	}

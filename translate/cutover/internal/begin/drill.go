@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/read"
@@ -51,7 +51,7 @@ func Drill(ctx context.Context, in *read.Reader, s *situation.Situation, rec *re
 // continuesDrill reports whether the run only has to watch for the test consumers of a drill that has set its offsets.
 // A drill that was forgotten, or whose offsets have expired, begins again from production's present offsets.
 func continuesDrill(ctx context.Context, in *read.Reader, s *situation.Situation, rec *record.Recorder) (bool, error) {
-	if !isWatchingDrill(s) || residence.IsDrillOverdue(rec.Now().Sub(s.Wave.LastMove().Times.Written)) {
+	if !isWatchingDrill(s) || standing.IsDrillOverdue(rec.Now().Sub(s.Wave.LastMove().Times.Written)) {
 		return false, nil
 	}
 	last := s.Wave.LastMove()

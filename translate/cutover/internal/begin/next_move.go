@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -131,9 +131,9 @@ func chooseGroups(
 	var late []string
 	for _, id := range arrived {
 		switch seen.Place(s.History, id) {
-		case residence.RunsElsewhere, residence.OffsetsAreAmiss:
+		case standing.RunsElsewhere, standing.OffsetsAreAmiss:
 			displaced = append(displaced, id)
-		case residence.CommittedOnBoth:
+		case standing.CommittedOnBoth:
 			late = append(late, id)
 		}
 	}

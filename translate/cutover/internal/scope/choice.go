@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
@@ -151,5 +151,5 @@ func mayDrillUnnamed(s *situation.Situation, group string) bool {
 	if f == nil || !known.IsTwoWay || known.HomeOf(group) == s.From.Alias {
 		return true
 	}
-	return !residence.MayHaveLostOnlyStandby(f, group, s.SourceTopics[group], true)
+	return !standing.MayHaveLostOnlyStandby(f, group, s.SourceTopics[group], true)
 }

@@ -2,7 +2,7 @@ package sighting
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -14,7 +14,7 @@ import (
 // Place reports whether a group is where the recorded moves say that it should be. It considers on which cluster the
 // group runs and, if the group has moved, who has committed for it on each cluster since. s holds what was read from
 // the two clusters.
-func (s Pair) Place(h *history.History, group string) residence.Placement {
+func (s Pair) Place(h *history.History, group string) standing.Placement {
 	location := h.Location(group)
 	here, there := s[location], s.other(location)
 	expected, other := here.of(group), there.of(group)
@@ -25,9 +25,9 @@ func (s Pair) Place(h *history.History, group string) residence.Placement {
 		}
 	}
 	if there.isOfOtherParts != nil && there.isOfOtherParts(group, there.Groups[group].SubscribedTopics) {
-		other = residence.Sighting{IsRead: there.IsRead()}
+		other = standing.Sighting{IsRead: there.IsRead()}
 	}
-	return residence.Place(expected, other)
+	return expected.Against(other)
 }
 
 // NeedsSecondLook reports whether a group may be committing without members, which only a change of its offsets shows.
@@ -36,7 +36,7 @@ func NeedsSecondLook(s *situation.Situation, groups []string, seen Pair) bool {
 		last, hasMoved := s.History.LastArrival(id)
 		mayHaveReconnected := hasMoved && last.IsFailover() && len(seen[last.From.Alias].Groups[id].Offsets) > 0
 		wasRolledBack := s.History.WasRolledBack(id) // its expected offsets on the target are not recorded
-		if mayHaveReconnected || wasRolledBack || seen.Place(s.History, id) == residence.CommittedOnBoth {
+		if mayHaveReconnected || wasRolledBack || seen.Place(s.History, id) == standing.CommittedOnBoth {
 			return true
 		}
 	}

@@ -2,7 +2,7 @@ package sighting
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/situation"
@@ -27,8 +27,8 @@ type Cluster struct {
 func (s *Cluster) IsRead() bool { return s.Groups != nil }
 
 // of returns what was seen of one group, in the form that package residence evaluates.
-func (s *Cluster) of(group string) residence.Sighting {
-	return residence.Sighting{
+func (s *Cluster) of(group string) standing.Sighting {
+	return standing.Sighting{
 		IsRead:       s.IsRead(),
 		HasMembers:   s.Groups[group].IsRunning(),
 		BetweenLooks: s.BetweenLooks[group],
