@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -75,7 +75,7 @@ func TestCheckpointFromTheFutureIsNoSignOfWork(t *testing.T) {
 		c := &s.Flows[0].CheckpointSummary.OrZero().Newest[0]
 		c.Time = s.TakenAt + leadMs
 		row := flow.NewModel(s).Flows[0].ResolveGroupPartition(c.Group, "orders", c.Partition)
-		if got := links.HasCurrentOffset(row); got != want {
+		if got := standing.ChainOf(row).Commit.IsCurrent; got != want {
 			t.Errorf("%d ms ahead: progressing %v", leadMs, got)
 		}
 	}

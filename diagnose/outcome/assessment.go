@@ -7,9 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Assessment records how far a group's offset for one partition got through MirrorMaker 2's stages: replication,
@@ -20,8 +20,8 @@ type Assessment struct {
 	Disposition   finding.Disposition
 	Note          string
 	UnknownReason *snapshot.UnknownReason
-	UnknownKey    string     // JSON key of the value that could not be determined, such as "committed.source"
-	Link          links.Link // the judgement of Stage, if that has work outstanding
+	UnknownKey    string        // JSON key of the value that could not be determined, such as "committed.source"
+	Link          standing.Link // the judgement of Stage, if that has work outstanding
 }
 
 // MayBeStarting reports whether the partition lacks only what a new flow lacks too: its target partition or an offset sync.
@@ -47,13 +47,13 @@ func unknownAt(stage finding.Stage, missing string, reason *snapshot.UnknownReas
 }
 
 // overdueAt returns an assessment that ends at a link whose deadline has passed, or may have. The finding on a late link says more.
-func overdueAt(stage finding.Stage, missing string, link links.Link) Assessment {
+func overdueAt(stage finding.Stage, missing string, link standing.Link) Assessment {
 	late := &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Why: "MirrorMaker 2 is overdue with it"}
 	return unknownAt(stage, missing, cmp.Or(link.Lacking, late))
 }
 
 // waitingFor is pendingAt with the judgement of the stage's link.
-func waitingFor(stage finding.Stage, link links.Link, note string) Assessment {
+func waitingFor(stage finding.Stage, link standing.Link, note string) Assessment {
 	a := pendingAt(stage, note)
 	a.Link = link
 	return a
@@ -215,7 +215,7 @@ func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation
 	if translation.isCertain() && translation.Untranslatable {
 		return assessUntranslatable(row, translation.MaxTargetOffset)
 	}
-	if !translation.Known && row.TargetOffset().Known() && links.IsBehindItsTask(row) && Predict(row).Outcome == finding.OutcomeResumes {
+	if !translation.Known && row.TargetOffset().Known() && standing.ChainOf(row).Checkpoint.BehindTask == tristate.Yes && Predict(row).Outcome == finding.OutcomeResumes {
 		return okAt(finding.StageCheckpoints, "probably older than the task's offset syncs; the offset on "+row.Flow.Target+" skips no records")
 	}
 	return assessFirstCheckpoint(row, translation)
@@ -245,9 +245,9 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 	case assigned.Known() && f.Settings().UnknownReason != nil:
 		// The deadline for a first checkpoint depends on the settings.
 		return unknownAt(stage, "settings", f.Settings().UnknownReason)
-	case assigned.Known() && links.AwaitsFirstRound(f):
+	case assigned.Known() && standing.JobsOf(f).Checkpoints.IsStarting:
 		// In any version, a task that has just started has not written checkpoints yet.
-		return waitingFor(stage, links.Checkpoint(row), "no checkpoint yet: the task has just started")
+		return waitingFor(stage, standing.ChainOf(row).Checkpoint.Link, "no checkpoint yet: the task has just started")
 	case !translation.Known:
 		why := "no checkpoint; possible causes: the committed offset is older than the offset syncs that the task " +
 			"still holds (MM2D-206), or the task writes no checkpoint (MM2D-214): " + translation.Why
@@ -262,7 +262,7 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 	if source, known := row.SourcePartition().Value(); known && source.Start.Unknown() {
 		return unknownAt(stage, "source.start", source.Start.Reason())
 	}
-	if link := links.Checkpoint(row); link.IsOverdue() {
+	if link := standing.ChainOf(row).Checkpoint.Link; link.IsOverdue() {
 		return overdueAt(stage, "checkpoint", link)
 	}
 	return pendingAt(stage, "the first checkpoint is pending")

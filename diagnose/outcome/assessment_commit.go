@@ -5,8 +5,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -18,7 +18,7 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		return a
 	}
 	f := row.Flow
-	sync, next, commit := links.OffsetSync(row), links.Checkpoint(row), links.Commit(row)
+	sync, next, commit := standing.ChainOf(row).OffsetSync.Link, standing.ChainOf(row).Checkpoint.Link, standing.ChainOf(row).Commit.Link
 	_, _, _, isUncommitted := row.CompareTargetWithCheckpoint()
 	isUnsynced := f.IsGroupOffsetSyncOn() == tristate.No && isUncommitted
 	isCheckpointOld := next.IsOverdue() || next.IsDelayed
@@ -29,7 +29,7 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		return blockedAt(finding.StageCommit, "group offset sync is disabled")
 	case row.ActiveOnTarget():
 		return okAt(finding.StageCommit, "active on "+f.Target)
-	case isUncommitted && commit.State != links.Off:
+	case isUncommitted && commit.State != standing.Off:
 		return assessUncommittedCheckpoint(row, commit)
 	case sync.IsInDoubt():
 		return waitingFor(finding.StageOffsetSyncs, sync, DescribeLateOffsetSync(row))
@@ -90,11 +90,11 @@ func assessUnknownCommitData(
 
 // assessUncommittedCheckpoint assesses a group without members on the target, whose offset there is missing or below
 // its checkpoint.
-func assessUncommittedCheckpoint(row flow.GroupPartition, commit links.Link) Assessment {
+func assessUncommittedCheckpoint(row flow.GroupPartition, commit standing.Link) Assessment {
 	const stage = finding.StageCommit
 	f := row.Flow
 	switch {
-	case commit.State == links.Waiting:
+	case commit.State == standing.Waiting:
 		interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
 		return waitingFor(stage, commit, fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)",
 			row.Checkpoint().OrZero().Downstream, interval))

@@ -6,7 +6,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
@@ -63,7 +62,7 @@ func (d Decision) isNewToMM2() bool {
 		return true
 	}
 	isMeantToSyncOffsets := standing.Of(f).Departure.Stop != standing.Retired && standing.Of(f).Judged == standing.ByOffsets
-	return isMeantToSyncOffsets && links.AwaitsDiscovery(f, d.row.Group)
+	return isMeantToSyncOffsets && standing.DiscoveryOf(f, d.row.Group) != standing.NotAwaited
 }
 
 func (d Decision) unknownWithoutOffset() Decision {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // Excess says why the duplicates of a safe offset are a fault. MirrorMaker 2 causes many by design: the offset on the
@@ -38,7 +38,7 @@ func ExcessOf(row flow.GroupPartition) Excess {
 		return OverLimit
 	case lasting.IsAtMost(model.MaxDuplicates()), SplitDuplicates(row).Total() <= model.MaxDuplicates():
 		return NoExcess
-	case links.HasOutrunCheckpoint(row) && (links.IsIdle(row.Flow, finding.StageCheckpoints) || row.MayHaveBeenExcluded()):
+	case standing.ChainOf(row).Checkpoint.IsOutrun && (standing.JobsOf(row.Flow).Checkpoints.IsIdle || row.MayHaveBeenExcluded()):
 		return NoExcess // the duplicates are only a symptom, and the late checkpoint keeps the outcome in doubt
 	}
 	return excessOfRounding(row, lasting)
@@ -101,7 +101,7 @@ func IsJudgedByDesign(row flow.GroupPartition) bool {
 	if f.Model.HasGivenDuplicatesLimit() || mayBeFrozenUnseen || !hasCheckpoint || !row.SyncSummary().Known() {
 		return false
 	}
-	reachesCheckpoint := links.Commit(row).State != links.Off || row.TargetOffset().ValueOr(-1) >= checkpoint.Downstream
+	reachesCheckpoint := standing.ChainOf(row).Commit.State != standing.Off || row.TargetOffset().ValueOr(-1) >= checkpoint.Downstream
 	return reachesCheckpoint && !row.ActiveOnTarget()
 }
 
@@ -134,8 +134,8 @@ func SplitDuplicates(row flow.GroupPartition) finding.DuplicateParts {
 
 func splitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
 	f := row.Flow
-	isCommitted := links.Commit(row).State != links.Off
-	isCheckpointOld := !f.Model.IsFromPaste() && !links.IsCheckpointCurrent(f, row.CheckpointTime())
+	isCommitted := standing.ChainOf(row).Commit.State != standing.Off
+	isCheckpointOld := !f.Model.IsFromPaste() && !standing.DeadlinesOf(f).Checkpoint.Covers(row.CheckpointTime())
 	for _, part := range SplitDifference(row) {
 		isRounding := part.Reason == finding.ReasonRounding || part.Reason == finding.ReasonTranslation
 		isProgress := part.Reason == finding.ReasonSinceCheckpoint
@@ -143,9 +143,9 @@ func splitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
 		case part.Offsets < 0, part.Reason == finding.ReasonNumbering:
 		case isProgress && !isCheckpointOld, part.Reason == finding.ReasonUncommitted && isCommitted:
 			parts.Intervals += part.Offsets
-		case isProgress && links.Checkpoint(row).IsOverdue():
+		case isProgress && standing.ChainOf(row).Checkpoint.IsOverdue():
 			parts.Other += part.Offsets
-		case isProgress && isCheckpointDue(row) && !links.HasOutrunCheckpoint(row):
+		case isProgress && isCheckpointDue(row) && !standing.ChainOf(row).Checkpoint.IsOutrun:
 			parts.Intervals += part.Offsets
 		case isProgress, isRounding: // a task writes no checkpoint while it has no nearer offset sync
 			parts.Rounding += part.Offsets

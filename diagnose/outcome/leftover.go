@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -136,7 +135,7 @@ func isHarmlessOnTarget(row flow.GroupPartition) bool {
 	isUsedOnTarget := p.Moved || row.ActiveOnTarget()
 	isOverGivenLimit := row.Flow.Model.HasGivenDuplicatesLimit() && ExceedsDuplicatesLimit(row)
 	// The leftover may be the only offset in a topic whose replication has stopped.
-	hidesStop := (areRecordsHeldUp(row) || activity.Progress(row).CatchUp.Length != lag.NotLong) && !links.IsProcessSilent(row.Flow)
+	hidesStop := (areRecordsHeldUp(row) || activity.Progress(row).CatchUp.Length != lag.NotLong) && !standing.JobsOf(row.Flow).Process.IsIdle
 	// Two clusters never delete their segments at the same record. Decide keeps that doubt, which no offset would remove.
 	absent := offsetbounds.AbsentRecords(row)
 	mayHaveDeletedFirst := isAbandoned(row) && absent.Dropped.Max == 0 && absent.Deleted.Min == 0

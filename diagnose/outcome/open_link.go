@@ -3,7 +3,7 @@ package outcome
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
@@ -15,16 +15,16 @@ func (d Decision) StoppedStage() (_ finding.Stage, isStop bool) {
 	isInDoubt := a.Status == finding.PartitionUnknown || isStalled && d.isOpen()
 	switch {
 	case !isInDoubt || !d.canShowProgress():
-	case links.IsProcessSilent(f):
+	case standing.JobsOf(f).Process.IsIdle:
 		return finding.StageNone, true
 	case activity.Progress(row).State == lag.Growing: // replication is too slow, but has not stopped
 	case isStalled && areRecordsHeldUp(row):
 		return finding.StageReplication, true
 	case a.Link.IsOverdue() && a.Stage == finding.StageOffsetSyncs:
 		return finding.StageOffsetSyncs, true
-	case row.Checkpoint().Known() && links.Checkpoint(row).IsOverdue() && links.IsIdle(f, finding.StageCheckpoints):
+	case row.Checkpoint().Known() && standing.ChainOf(row).Checkpoint.IsOverdue() && standing.JobsOf(f).Checkpoints.IsIdle:
 		return finding.StageCheckpoints, true
-	case links.Commit(row).IsOverdue():
+	case standing.ChainOf(row).Commit.IsOverdue():
 		return finding.StageCommit, true
 	}
 	return 0, false
@@ -48,7 +48,7 @@ func (d Decision) OpenLink() (none finding.OpenLink) {
 		return finding.OpenLink{Stage: finding.StageAccuracy, Wait: finding.ForComparison}
 	case row.TargetPartition().Absent():
 		return finding.OpenLink{Stage: finding.StageReplication, Wait: finding.ForDiscovery}
-	case links.AwaitsDiscovery(row.Flow, row.Group):
+	case standing.DiscoveryOf(row.Flow, row.Group) != standing.NotAwaited:
 		return finding.OpenLink{Stage: finding.StageCheckpoints, Wait: finding.ForDiscovery}
 	case a.Link.IsOverdue(), a.Stage == finding.StageCheckpoints && a.Link.IsDelayed, row.Checkpoint().Absent():
 		return ownCheckpoint
@@ -66,5 +66,5 @@ func (d Decision) canShowProgress() bool { return d.row.Part >= 0 && !d.row.Flow
 // resumesBeforeItsCheckpoint reports whether the offset is safe, while a newer checkpoint is due and still in time.
 func (d Decision) resumesBeforeItsCheckpoint() bool {
 	isUnderWay := d.Outcome == finding.OutcomeResumes && d.Assessment.Status == finding.PartitionPending
-	return isUnderWay && links.HasOutrunCheckpoint(d.row) && links.Checkpoint(d.row).State == links.Waiting
+	return isUnderWay && standing.ChainOf(d.row).Checkpoint.IsOutrun && standing.ChainOf(d.row).Checkpoint.State == standing.Waiting
 }

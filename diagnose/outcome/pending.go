@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -58,9 +58,9 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 
 // isOffsetUnderWay reports whether there is evidence that the next checkpoint and its commit will come.
 func isOffsetUnderWay(row flow.GroupPartition) bool {
-	f, checkpoint := row.Flow, links.Checkpoint(row)
-	mayCommit := row.TargetOffset().Known() || f.HasSyncedAnyGroup() || links.AwaitsFirstCommit(f)
-	return mayCommit && checkpoint.State != links.Late && checkpoint.State != links.Unknown && !links.Commit(row).IsOverdue()
+	f, checkpoint := row.Flow, standing.ChainOf(row).Checkpoint.Link
+	mayCommit := row.TargetOffset().Known() || f.HasSyncedAnyGroup() || standing.JobsOf(f).Commits.IsStarting
+	return mayCommit && checkpoint.State != standing.Late && checkpoint.State != standing.Unknown && !standing.ChainOf(row).Commit.IsOverdue()
 }
 
 // awaitsTopicOnConnect reports whether a running connector has yet to create the target partition. Without heartbeats, the
@@ -89,7 +89,7 @@ func offsetDueSeconds(row flow.GroupPartition) int64 {
 		return ms / 1000
 	}
 	checkpointMs := f.CheckpointDeadlineMs()
-	if links.OffsetSync(row).State != links.Renewed && !row.SyncSummary().Unknown() {
+	if standing.ChainOf(row).OffsetSync.State != standing.Renewed && !row.SyncSummary().Unknown() {
 		checkpointMs += f.OffsetFlushDeadlineMs()
 	}
 	if row.TargetPartition().Absent() {
@@ -160,16 +160,16 @@ func HasReplicationLag(row flow.GroupPartition) bool {
 
 // IsReplicationStalled reports whether the group waits for records that do not arrive.
 func IsReplicationStalled(row flow.GroupPartition) bool {
-	return Predict(row).Unreplicated != nil && links.Records(row).State == links.Late
+	return Predict(row).Unreplicated != nil && standing.ChainOf(row).Records.State == standing.Late
 }
 
 // AreRecordsFailing reports whether the group depends on records that are late, or that the target would refuse. That is so even
 // if its offset is up to date.
 func AreRecordsFailing(row flow.GroupPartition) bool {
-	return IsReplicationStalled(row) || Predict(row).Unreplicated != nil && links.Records(row).State == links.Off
+	return IsReplicationStalled(row) || Predict(row).Unreplicated != nil && standing.ChainOf(row).Records.State == standing.Off
 }
 
 // areRecordsHeldUp is the doubt before IsReplicationStalled is certain: records wait longer than under ordinary traffic.
 func areRecordsHeldUp(row flow.GroupPartition) bool {
-	return links.Records(row).IsOverdue() && activity.Progress(row).Records > 0 && row.TargetPartition().Known()
+	return standing.ChainOf(row).Records.IsOverdue() && activity.Progress(row).Records > 0 && row.TargetPartition().Known()
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
@@ -75,7 +74,7 @@ var noDoubt finding.ArrivalDoubt
 func arrivalIn(row flow.GroupPartition) (finding.ArrivalState, finding.ArrivalDoubt) {
 	progress := activity.Progress(row)
 	isTargetMissing := row.TargetPartition().Absent()
-	mayBeUndiscovered := isTargetMissing && !links.IsTopicRefreshDue(row.Flow, minAgeMs(row))
+	mayBeUndiscovered := isTargetMissing && !standing.DeadlinesOf(row.Flow).TopicSearch.FitsIn(minAgeMs(row))
 	hasNothingArrived := progress.Records > 0 && (isTargetMissing || row.TargetEnd().ValueOr(-1) == 0)
 	switch {
 	case progress.State == lag.Stalled && !mayBeUndiscovered:

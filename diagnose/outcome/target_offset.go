@@ -6,7 +6,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
@@ -283,7 +282,7 @@ func syncsPredateSourceTopic(row flow.GroupPartition) bool {
 // sync is disabled and the offset is the same in two snapshots, so no other writer (such as mm2doctor follow) changes it either.
 func isLeftUncommitted(row flow.GroupPartition, targetOffset int64) bool {
 	if row.Flow.IsGroupOffsetSyncOn() != tristate.No {
-		return links.IsLeftToRest(row)
+		return standing.ChainOf(row).Commit.IsLeftToRest
 	}
 	if offsetbounds.KeepsUp(row) {
 		return true // follow commits its own translation, which for a held group lies below the checkpoint

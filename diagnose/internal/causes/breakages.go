@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
@@ -96,6 +96,6 @@ func hasSeveralSourceConnectors(row flow.GroupPartition) bool {
 
 // isNotUnderWay is for a risk, which marks only the groups for which it may have come true.
 func isNotUnderWay(row flow.GroupPartition) bool {
-	isOverdue := func(stage finding.Stage) bool { return links.At(row, stage).IsOverdue() }
-	return !row.Checkpoint().Known() || slices.ContainsFunc(links.Stages, isOverdue)
+	isOverdue := func(stage finding.Stage) bool { return standing.ChainOf(row).At(stage).IsOverdue() }
+	return !row.Checkpoint().Known() || slices.ContainsFunc(standing.Stages, isOverdue)
 }

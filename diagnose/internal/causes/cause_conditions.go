@@ -17,10 +17,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // whenPartition builds the condition of a possibleCause that tests the effect's group partition. It is false if the effect has no group partition.
@@ -232,7 +232,7 @@ func onlyAppearsRecreated(cause, effect *candidate) bool {
 }
 
 func hasForgottenCheckpoint(row flow.GroupPartition) bool {
-	return links.IsCheckpointForgotten(row) && !standing.ScopeOf(row.Flow.Model).IsForMove // a move keeps the obstacle that operators accept by its ID
+	return standing.ChainOf(row).Commit.Forgotten == tristate.Yes && !standing.ScopeOf(row.Flow.Model).IsForMove // a move keeps the obstacle that operators accept by its ID
 }
 
 func lacksCheckpoint(row flow.GroupPartition) bool { return !row.Checkpoint().Known() }

@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -44,7 +43,7 @@ type Suspicion struct {
 func (p *Problems) stopOf(f *flow.Flow, rows []Row, withAllGroups func() *Problems) Stop {
 	stop := p.stopOfSelectedGroups(f, rows)
 	isOtherAndRead := func(g snapshot.Group) bool { return !f.IsGroupSelected(g.ID) && len(g.Offsets.OrZero()) > 0 }
-	if len(stop.AtHome) > 0 && links.HasIdleJob(f) && slices.ContainsFunc(f.Src.Groups().OrZero(), isOtherAndRead) {
+	if len(stop.AtHome) > 0 && standing.JobsOf(f).IsAnyIdle() && slices.ContainsFunc(f.Src.Groups().OrZero(), isOtherAndRead) {
 		wider := withAllGroups().stopOfFlowAt(slices.Index(p.model.Flows, f))
 		if stop.cause == nil && wider.cause != nil {
 			stop.cause, stop.isOfOtherGroups = wider.cause, true
@@ -78,7 +77,7 @@ func (p *Problems) stopOfSelectedGroups(f *flow.Flow, rows []Row) (stop Stop) {
 	if standing.ScopeOf(f.Model).IsForMove || !p.isWhole { // a move sets the offsets itself
 		return stop
 	}
-	if stop.cause = p.knownStop(f); stop.cause != nil || links.HasIdleJob(f) {
+	if stop.cause = p.knownStop(f); stop.cause != nil || standing.JobsOf(f).IsAnyIdle() {
 		stop.AtHome = groupsAtHome(rows, stop.cause)
 	}
 	return stop
@@ -97,7 +96,7 @@ func suspectStop(f *flow.Flow, rows []Row) (first *Suspicion) {
 		if first == nil || stage < first.Stage {
 			first = &Suspicion{Stage: stage, Row: row.Partition}
 		}
-		coversFlow = coversFlow || links.IsIdle(f, stage)
+		coversFlow = coversFlow || standing.JobsOf(f).At(stage).IsIdle
 		first.CoversFlow = coversFlow
 	}
 	return first
@@ -147,7 +146,7 @@ func (c *candidate) stopsFlow() bool {
 	if job, isSymptom := stopOfSymptom[fd.Code]; isSymptom {
 		hasOwnCause := root != c && root.finding.Subject.Group+root.finding.Subject.Topic != ""
 		lacksTopic := c.subject.Row.IsSet() && c.subject.Row.TargetPartition().Absent()
-		return !hasOwnCause && !lacksTopic && links.IsIdle(f, job)
+		return !hasOwnCause && !lacksTopic && standing.JobsOf(f).At(job).IsIdle
 	}
 	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
 		return fd.Severity == finding.Error

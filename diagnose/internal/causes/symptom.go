@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -115,7 +115,7 @@ func (s symptom) lastWorkedAt() int64 {
 	case !s.row.IsSet():
 		return s.flow.Model.SnapshotStartMs - longestTimeoutMs
 	case s.code == codes.TargetBehindCheckpoint:
-		return links.UncommittedSince(s.row)
+		return standing.ChainOf(s.row).Commit.WaitsSince
 	case s.connector != flow.SourceConnectorClass:
 		return s.row.CheckpointTime()
 	case s.row.SyncSummary().Known():

@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -94,11 +93,11 @@ func checkpointNote(row flow.GroupPartition) string {
 		return "the topic is excluded"
 	case f.CheckpointSummary.Absent():
 		return "no checkpoints topic"
-	case links.AwaitsDiscovery(f, row.Group):
+	case standing.DiscoveryOf(f, row.Group) != standing.NotAwaited:
 		return "the group is not discovered yet"
 	case row.Checkpoint().Absent() && row.SyncSummary().Absent():
 		return "it needs an offset sync"
-	case links.IsBehindItsTask(row):
+	case standing.ChainOf(row).Checkpoint.BehindTask == tristate.Yes:
 		return "probably stuck (KAFKA-15905)"
 	case row.Checkpoint().Known() && f.Settings().UnknownReason == nil:
 		return fmt.Sprintf("every %d s if it changes", f.CheckpointRound().Ms()/1000)
@@ -160,7 +159,7 @@ func describeRounding(row flow.GroupPartition, rounding int64) string {
 	rules := f.PossibleReleases().SyncEmissionRules.All()
 	usesNewestSync := row.Checkpoint().OrZero().Downstream >= newest.Downstream
 	// From 3.7.0 on, an offset sync for the last records would have come with an offset flush.
-	hasMissedFlush := !links.IsSyncCurrent(f, newest.Time)
+	hasMissedFlush := !standing.DeadlinesOf(f).OffsetSync.Covers(newest.Time)
 	switch {
 	case rounding > lagMax && !usesNewestSync:
 		return "rounding to a distant offset sync"
@@ -175,7 +174,7 @@ func describeRounding(row flow.GroupPartition, rounding int64) string {
 func whyUncommitted(row flow.GroupPartition, state finding.LinkState, faults Faults) string {
 	f := row.Flow
 	hasOnlyDuplicates := state == finding.LinkDegraded && faults.stateOf(finding.StageCheckpoints, finding.StageCommit) == "" &&
-		links.Commit(row).State == links.Waiting
+		standing.ChainOf(row).Commit.State == standing.Waiting
 	switch {
 	case row.ActiveOnTarget():
 		return "not committed: members on " + f.Target

@@ -7,8 +7,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -175,7 +175,7 @@ func isGroupKeepingUp(f *flow.Flow, group string, since int64) bool {
 			continue
 		}
 		checkpoint, _, isCommitted, isBehind := row.CompareTargetWithCheckpoint()
-		if !isCommitted || isBehind && !links.HasCurrentOffset(row) {
+		if !isCommitted || isBehind && !standing.ChainOf(row).Commit.IsCurrent {
 			return false
 		}
 		hasNewCheckpoint = hasNewCheckpoint || checkpoint.Time > since

@@ -13,7 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -108,7 +107,7 @@ func ProblemOf(f *flow.Flow, message snapshot.LogMessage) check.Problem {
 		code = codes.ACLMissing
 	}
 	means := logAdvice[message.Kind]
-	if message.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || links.HasWrittenCheckpointsSince(f, 0)) {
+	if message.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || standing.JobsOf(f).HasWrittenCheckpointsSince(0)) {
 		code, means.what = codes.TroubleInLog, "loading the groups takes longer than admin.timeout.ms (60 s by default), so the running checkpoint tasks get no new groups"
 	}
 	fd := &finding.Finding{

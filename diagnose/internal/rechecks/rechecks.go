@@ -14,7 +14,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
@@ -176,7 +175,7 @@ func rejectedCommitRechecks(model *flow.Model, r *finding.Report) []flow.Recheck
 		if f.InPreviousSnapshot() != nil || !f.Dst.MayDenyByACL() || !slices.ContainsFunc(r.Findings, isUnexplained) {
 			continue
 		}
-		if ms := links.MsUntilNextCommit(f); 0 < ms && ms <= maxCommitWaitMs {
+		if ms := standing.JobsOf(f).NextCommitInMs; 0 < ms && ms <= maxCommitWaitMs {
 			return []flow.RecheckRequest{{AfterMs: ms}}
 		}
 	}
@@ -237,7 +236,7 @@ func isHeldUp(row flow.GroupPartition) bool {
 		return false
 	}
 	awaitsCommit := flow.AwaitsGroupOffsetSync(row.Flow.Model, flow.CheckSubject{Flow: row.Flow, Row: row})
-	return awaitsCommit || row.Checkpoint().Absent() || links.HasOutrunCheckpoint(row)
+	return awaitsCommit || row.Checkpoint().Absent() || standing.ChainOf(row).Checkpoint.IsOutrun
 }
 
 // outageRechecks requests a second snapshot of a partly down cluster, which may be about to replace a dead broker.

@@ -13,7 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -161,7 +161,7 @@ func guessesForMissingCheckpoint(row flow.GroupPartition) []guess {
 		{isFilterUnknown && pattern != "", "the default of groups.exclude excludes the group, with `" + pattern + "`"},
 		{hasNoCheckpoints && f.RunningConfig.Unknown(), "the two connectors differ in offset-syncs.topic.location"},
 		{isFilterUnknown, "`groups` or `topics` of the checkpoint connector does not match"},
-		{links.MayLagBehindLoadedSyncs(row), "the group lags behind the offset syncs that its task holds (KAFKA-15905)"},
+		{standing.ChainOf(row).Checkpoint.BehindTask != tristate.No, "the group lags behind the offset syncs that its task holds (KAFKA-15905)"},
 		{row.IsAssignedToCheckpointTask().Unknown(), "the group is new, and waits for " + mm2.KeyRefreshGroups},
 		{row.IsAssignedToCheckpointTask().OrZero(), "its first commit is very recent, or its task has just started"},
 		{true, "the checkpoint task has stopped"},
@@ -170,8 +170,8 @@ func guessesForMissingCheckpoint(row flow.GroupPartition) []guess {
 
 func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 	f := row.Flow
-	mayWork := !links.Commit(row).IsOverdue() && f.HasSyncedAnyGroup()
-	mayHaveStopped := links.IsIdle(f, finding.StageCommit)
+	mayWork := !standing.ChainOf(row).Commit.IsOverdue() && f.HasSyncedAnyGroup()
+	mayHaveStopped := standing.JobsOf(f).Commits.IsIdle
 	mayBeOff := mayHaveStopped && f.IsGroupOffsetSyncOn() == tristate.Unknown
 	isPassedOver := !mayWork && !mayHaveStopped
 	harmful := bugs.HarmfulGroups(f, codes.TargetBehindCheckpoint)
@@ -179,7 +179,7 @@ func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 		{len(harmful) > 0, "the negative offset of group " + flow.JoinTruncated(harmful, 3) + " stops the commits"},
 		{mayWork, "the checkpoint waits for the next group offset sync"},
 		{mayBeOff && !mayWork, mm2.KeySyncGroupOffsetsEnabled + " is false, which is the default"},
-		{!mayWork && links.MayBeForgotten(row), "a restart has lost the checkpoint of this lagging group, as before 3.7.1 (KAFKA-15905)"},
+		{!mayWork && standing.ChainOf(row).Commit.Forgotten != tristate.No, "a restart has lost the checkpoint of this lagging group, as before 3.7.1 (KAFKA-15905)"},
 		{row.HasRunOnTarget(), "the group had members on " + f.Target + " until a moment ago"},
 		{!mayWork && mayHaveStopped, f.Target + " rejects the commit, or the checkpoint task has stopped"},
 		{isPassedOver && f.Dst.MayDenyByACL(), "an ACL on " + f.Target + " denies MirrorMaker 2 Read on group " + row.Group + " or on " + row.TargetTopicName},
@@ -192,7 +192,7 @@ func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 // questionOnPassedOverCommit is for a late commit while group offset sync is seen to work. Waiting would not show the cause.
 func questionOnPassedOverCommit(row flow.GroupPartition) *finding.OpenQuestion {
 	f, q := row.Flow, questionOn(row, guessesForUncommittedCheckpoint(row))
-	if f.Dst.MayDenyByACL() && !links.IsCheckpointForgotten(row) {
+	if f.Dst.MayDenyByACL() && standing.ChainOf(row).Commit.Forgotten != tristate.Yes {
 		q.Advice = "List the ACLs on " + f.Target + ". MirrorMaker 2 needs Read on the group and on its topics:"
 		q.Command = fmt.Sprintf("kafka-acls.sh --bootstrap-server %s --list --resource-pattern-type match --group %s --topic %s",
 			repair.BootstrapArgs(f.Dst), finding.ShellQuote(row.Group), finding.ShellQuote(row.TargetTopicName))

@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -83,9 +82,9 @@ func isHeldUpAt(stage finding.Stage, row flow.GroupPartition) bool {
 	case finding.StageCommit:
 		return !row.TargetOffset().Unknown()
 	case finding.StageCheckpoints:
-		return row.Checkpoint().Absent() || links.Checkpoint(row).State == links.Late
+		return row.Checkpoint().Absent() || standing.ChainOf(row).Checkpoint.State == standing.Late
 	case finding.StageOffsetSyncs:
-		return row.SyncSummary().Absent() || links.OffsetSync(row).State == links.Late
+		return row.SyncSummary().Absent() || standing.ChainOf(row).OffsetSync.State == standing.Late
 	}
 	return false
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -85,7 +85,7 @@ func evidenceOfStop(row flow.GroupPartition, stage finding.Stage) string {
 		return fmt.Sprintf("the newest checkpoint is %s old, although %s has consumed further", ago(f.LastCheckpointTime()), row.Group)
 	}
 	return fmt.Sprintf("a checkpoint of %s has waited %s for its commit on %s",
-		row.Group, ago(links.UncommittedSince(row)), f.Target)
+		row.Group, ago(standing.ChainOf(row).Commit.WaitsSince), f.Target)
 }
 
 func guessesForStop(row flow.GroupPartition, stage finding.Stage) []guess {
@@ -94,7 +94,7 @@ func guessesForStop(row flow.GroupPartition, stage finding.Stage) []guess {
 	case finding.StageNone:
 		return []guess{{true, "MirrorMaker 2 is stopped"}, {true, "its source connector has failed or is paused"}}
 	case finding.StageReplication:
-		mayBeExcluded := !links.IsIdle(f, finding.StageReplication) && !f.SourceTopicFilterDecision(row.Topic).Known
+		mayBeExcluded := !standing.JobsOf(f).Records.IsIdle && !f.SourceTopicFilterDecision(row.Topic).Known
 		isRedirected := f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known()
 		return []guess{
 			{isRedirected, "the producer lacks the security settings for " + mm2.KeyProducerOverrideBootstrap},

@@ -5,7 +5,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -51,7 +51,7 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 			}
 		}
 	}
-	isRecent := func(ms int64) bool { return links.IsSyncCurrent(f, ms) }
+	isRecent := func(ms int64) bool { return standing.DeadlinesOf(f).OffsetSync.Covers(ms) }
 	// On Kafka Connect, the worker produces records and checkpoints with its own credentials.
 	producesItself := f.Mode == mm2.ModeDedicated || f.Mode == mm2.ModeStrimzi
 	commits := f.IsGroupOffsetSyncOn() == tristate.Yes

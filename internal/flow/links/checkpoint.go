@@ -43,7 +43,7 @@ func judgeNextCheckpoint(row flow.GroupPartition) Link {
 
 // awaitsTask reports whether a connector that serves other groups has yet to find this one again.
 func awaitsTask(row flow.GroupPartition) bool {
-	return AwaitsDiscovery(row.Flow, row.Group) && isWritingCheckpoints(row.Flow)
+	return AwaitsDiscovery(row.Flow, row.Group) && IsWritingCheckpoints(row.Flow)
 }
 
 // HasOutrunCheckpoint reports whether the group is further ahead of an old checkpoint than translation explains. Checkpoint says

@@ -19,7 +19,7 @@ func judgeFirstCheckpoint(row flow.GroupPartition) Link {
 	case isOwed && wasAlwaysTranslatable(row):
 		return inDoubt("the group is assigned to a checkpoint task and its committed offset is translatable, but it has no " +
 			"checkpoint. Either its first commit is very recent, or the task writes no checkpoint (MM2D-214). One snapshot cannot show which")
-	case AwaitsFirstRound(f), mayBeUndiscovered, IsCheckpointCurrent(f, f.LastCheckpointTime()):
+	case AwaitsFirstRound(f), mayBeUndiscovered, isCheckpointCurrent(f, f.LastCheckpointTime()):
 		return Link{State: Waiting, IsDelayed: f.CheckpointSummary.Absent()} // without its topic, nothing shows that a checkpoint can come
 	}
 	return unknown(snapshot.Undetermined("it has no checkpoint, and no other group has got one lately"))
@@ -36,7 +36,7 @@ func isFirstCheckpointOwed(row flow.GroupPartition) bool {
 	}
 	translation, state, _ := row.SimulateTranslation(row.SourceOffset().OrZero())
 	isTranslatable := state == snapshot.Known && translation.Known && !translation.Untranslatable && translation.TargetOffset >= 0
-	return isTranslatable && !IsCheckpointCurrent(f, translation.Sync.Time)
+	return isTranslatable && !isCheckpointCurrent(f, translation.Sync.Time)
 }
 
 // hasKeptItsCommit rules out a very recent commit.

@@ -17,9 +17,9 @@ func roundDeadlineMs(f *flow.Flow) int64 {
 	return round + max(round/4, flow.DeadlineMarginMs)
 }
 
-// isWritingCheckpoints reports whether some group got a checkpoint in the latest round. A task that has just started has had no
+// IsWritingCheckpoints reports whether some group got a checkpoint in the latest round. A task that has just started has had no
 // round, so the last one of its predecessor counts.
-func isWritingCheckpoints(f *flow.Flow) bool {
+func IsWritingCheckpoints(f *flow.Flow) bool {
 	ageMs := msSince(f, f.LastCheckpointTime())
 	if AwaitsFirstRound(f) {
 		ageMs = min(ageMs, lastStart(f).OrZero()-f.LastCheckpointTime()-f.TaskStartupMs())
@@ -31,7 +31,7 @@ func isWritingCheckpoints(f *flow.Flow) bool {
 // runs. Heartbeats come from another connector. A task that is known to run may have been restarted for a new group, and
 // then sleeps for an interval first.
 func hasMissedRound(f *flow.Flow) bool {
-	return !scope.Of(f.Model).IsForMove && !isWritingCheckpoints(f) && !hasRunningCheckpointTask(f) && !AwaitsFirstRound(f)
+	return !scope.Of(f.Model).IsForMove && !IsWritingCheckpoints(f) && !hasRunningCheckpointTask(f) && !AwaitsFirstRound(f)
 }
 
 func hasRunningCheckpointTask(f *flow.Flow) bool {
@@ -64,7 +64,7 @@ func hasJustPassedSync(row flow.GroupPartition) bool {
 // task, so one of several that hangs shows only in that its groups have stopped together.
 func isTaskAtWork(row flow.GroupPartition) bool {
 	f := row.Flow
-	if !isWritingCheckpoints(f) || !row.IsAssignedToCheckpointTask().ValueOr(true) || f.Settings().UnknownReason != nil {
+	if !IsWritingCheckpoints(f) || !row.IsAssignedToCheckpointTask().ValueOr(true) || f.Settings().UnknownReason != nil {
 		return false
 	}
 	seesAllGroups := f.Tasks.Known() && !f.SelectedByFlag.Groups
@@ -110,18 +110,7 @@ func checkpointTasks(f *flow.Flow) int64 {
 	return cmp.Or(int64(f.AssignedGroups.OrZero().Tasks), f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyTasksMax, 1))
 }
 
-// HasWrittenCheckpointsSince reports whether checkpoints were written after the given time (Unix ms) and are still being
-// written. If at is 0, it uses the time of the previous snapshot. Checkpoints can appear although the checkpoint
-// connector was seen to be missing or without tasks, because another Connect cluster may be running it.
-func HasWrittenCheckpointsSince(f *flow.Flow, at int64) bool {
-	last := f.LastCheckpointTime()
-	if at == 0 && f.InPreviousSnapshot() != nil {
-		at = f.InPreviousSnapshot().Model.SnapshotEndMs
-	}
-	return at > 0 && last > at+flow.DeadlineMarginMs && msSince(f, last) < f.CheckpointDeadlineMs()
-}
-
-// IsCheckpointCurrent reports whether a task that has something to write may have written no checkpoint since a time (Unix ms).
-func IsCheckpointCurrent(f *flow.Flow, at int64) bool {
+// isCheckpointCurrent reports whether a task that has something to write may have written no checkpoint since a time (Unix ms).
+func isCheckpointCurrent(f *flow.Flow, at int64) bool {
 	return msSince(f, at) <= f.CheckpointDeadlineMs()
 }

@@ -40,7 +40,7 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 	f := row.Flow
 	waitedMs, touched := msSince(f, UncommittedSince(row)), lastTouchOnTarget(row)
 	_, isStartKnown := f.LastCheckpointTaskStartTime()
-	_, wasRemoved := RemovalOf(row) // since 3.4.1, a task may not commit an unchanged checkpoint again (KAFKA-12468)
+	wasRemoved := RemovalOf(row).Known() // since 3.4.1, a task may not commit an unchanged checkpoint again (KAFKA-12468)
 	isUndisturbed := isStartKnown && touched.Known() && !wasRemoved
 	isExcused := AwaitsFirstCommit(f) || touched.Known() && !IsCommitDueSince(f, touched.OrZero())
 	switch {
@@ -52,7 +52,7 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 		return Link{State: Waiting}
 	case waitedMs <= commitDeadlineMs(f), isExcused:
 		return Link{State: Waiting, IsDelayed: waitedMs > commitDeadlineMs(f)+f.TaskStartupMs()}
-	case isUndisturbed, IsCheckpointForgotten(row) && row.TargetOffset().Absent():
+	case isUndisturbed, isCheckpointForgotten(row) && row.TargetOffset().Absent():
 		return Link{State: Late}
 	}
 	return inDoubt("MirrorMaker 2's commit is overdue; --observe 1m shows whether the group has just stopped on " + f.Target +
@@ -67,9 +67,9 @@ func judgeCommitWithoutSettings(row flow.GroupPartition) Link {
 	isOneCheckpoint := UncommittedSince(row) >= row.CheckpointTime() // if several wait, the intervals may be shorter than by default
 	switch hasMissedRound := waitedMs > oneSyncRoundMs(f); {
 	case row.Checkpoint().OrZero().Time == 0:
-	case hasMissedRound && !isCommitting(f), waitedMs > commitDeadlineMs(f):
+	case hasMissedRound && !IsCommitting(f), waitedMs > commitDeadlineMs(f):
 		return inDoubt(reason.String())
-	case !hasMissedRound && isOneCheckpoint && isCommitting(f) && !reason.IsRequestFailure():
+	case !hasMissedRound && isOneCheckpoint && IsCommitting(f) && !reason.IsRequestFailure():
 		return Link{State: Waiting}
 	}
 	return unknown(reason)
@@ -104,14 +104,17 @@ func lastTouchOnTarget(row flow.GroupPartition) snapshot.Fact[int64] {
 	if group == nil || !group.RemovedOffsets.Known() || group.StateSince == 0 && row.HasRunOnTarget() || commit.Known() && commit.OrZero().Time == 0 {
 		return snapshot.UnknownFact[int64](nil)
 	}
-	removedAt, _ := RemovalOf(row)
+	removedAt := RemovalOf(row).OrZero()
 	return snapshot.KnownFact(max(group.StateSince, commit.OrZero().Time, removedAt))
 }
 
 // RemovalOf returns when (Unix ms) the group's offset on the target expired or was deleted, if __consumer_offsets shows that.
-func RemovalOf(row flow.GroupPartition) (at int64, wasRemoved bool) {
-	at, wasRemoved = removalsCache.PerGroup(row.Flow, row.Group, removalsOf)[kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part}]
-	return at, wasRemoved
+func RemovalOf(row flow.GroupPartition) snapshot.Fact[int64] {
+	at, wasRemoved := removalsCache.PerGroup(row.Flow, row.Group, removalsOf)[kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part}]
+	if !wasRemoved {
+		return snapshot.AbsentFact[int64]()
+	}
+	return snapshot.KnownFact(at)
 }
 
 var removalsCache flow.Cache[map[kafka.TopicPartition]int64]
@@ -153,12 +156,12 @@ func IsCommitDueSince(f *flow.Flow, at int64) bool {
 	return msSince(f, at) > commitDeadlineMs(f) && !AwaitsFirstCommit(f)
 }
 
-// isCommitting reports whether the latest group offset sync has committed an offset of any group, selected or not.
-func isCommitting(f *flow.Flow) bool { return msSince(f, lastCommitTime(f)) <= oneSyncRoundMs(f) }
+// IsCommitting reports whether the latest group offset sync has committed an offset of any group, selected or not.
+func IsCommitting(f *flow.Flow) bool { return msSince(f, lastCommitTime(f)) <= oneSyncRoundMs(f) }
 
 // MsUntilNextCommit returns when the next group offset sync will be over, or 0 if that job is not seen at work.
 func MsUntilNextCommit(f *flow.Flow) int64 {
-	if !isCommitting(f) {
+	if !IsCommitting(f) {
 		return 0
 	}
 	return lastCommitTime(f) + oneSyncRoundMs(f) - f.Model.SnapshotEndMs

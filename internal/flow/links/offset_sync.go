@@ -43,7 +43,7 @@ func hasOutrunNewestSync(row flow.GroupPartition) bool {
 }
 
 func judgeFirstSync(row flow.GroupPartition) Link {
-	if !hasTargetRecords(row) || AwaitsFirstFlush(row.Flow) || hasReplicationJustBegun(row) || maySyncBeQueued(row) {
+	if !hasTargetRecords(row) || awaitsFirstFlush(row.Flow) || hasReplicationJustBegun(row) || maySyncBeQueued(row) {
 		return Link{State: Waiting}
 	}
 	return Link{State: Late}
@@ -54,9 +54,9 @@ func hasTargetRecords(row flow.GroupPartition) bool {
 	return end > 0
 }
 
-// AwaitsFirstFlush reports whether the source task is known to be too new to have stored its offsets. Offset syncs that it
+// awaitsFirstFlush reports whether the source task is known to be too new to have stored its offsets. Offset syncs that it
 // could not send at once are written only then.
-func AwaitsFirstFlush(f *flow.Flow) bool {
+func awaitsFirstFlush(f *flow.Flow) bool {
 	start, isKnown := f.LastSourceTaskStartTime()
 	return isKnown && f.Model.SnapshotEndMs-start < f.OffsetFlushDeadlineMs()
 }
@@ -108,6 +108,3 @@ func areFirstSyncsArriving(f *flow.Flow) bool {
 		return isFirst && p.Oldest.Time > 0 && msSince(f, p.Oldest.Time) < f.OffsetFlushDeadlineMs()
 	})
 }
-
-// IsSyncCurrent reports whether a source task that goes on replicating may have written no offset sync since a time (Unix ms).
-func IsSyncCurrent(f *flow.Flow, at int64) bool { return msSince(f, at) <= f.OffsetFlushDeadlineMs() }

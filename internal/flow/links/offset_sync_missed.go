@@ -56,7 +56,7 @@ func recordsWithoutSync(row flow.GroupPartition) (newest snapshot.Sync, n int64,
 	if !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() {
 		return newest, 0, nil
 	}
-	if activity.SourceConnectorDownReason(row.SourceConnector()) != "" || AwaitsFirstFlush(f) {
+	if activity.SourceConnectorDownReason(row.SourceConnector()) != "" || awaitsFirstFlush(f) {
 		return newest, 0, nil
 	}
 	syncs, syncsBefore := row.SyncSummary().OrZero(), before.SyncSummary().OrZero()

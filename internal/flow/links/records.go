@@ -25,7 +25,3 @@ func Records(row flow.GroupPartition) Link {
 	}
 	return Link{State: Renewed}
 }
-
-// IsTopicRefreshDue reports whether the source connector has had the time to find a topic or partition that is this old. It looks
-// for them every refresh.topics.interval.seconds.
-func IsTopicRefreshDue(f *flow.Flow, ageMs int64) bool { return ageMs >= f.TopicDiscoveryDeadlineMs() }

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Up to 3.7.0, a checkpoint task that starts loads only the newest offset sync, and none of its earlier checkpoints. For a group
@@ -21,28 +22,32 @@ func losesSyncsAtRestart(f *flow.Flow) bool {
 	return f.PossibleReleases().TranslationGenerations&^mm2.LosesSyncsAtRestart == 0
 }
 
-// LoadedSync returns the only offset sync that such a task has loaded, and whether the group is below it.
-func LoadedSync(row flow.GroupPartition) (_ snapshot.Sync, isGroupBelow bool) {
+// loadedSync returns the only offset sync that such a task has loaded, and whether the group is below it.
+func loadedSync(row flow.GroupPartition) (_ snapshot.Sync, isGroupBelow bool) {
 	translated := flow.TranslatorForGeneration(row.Flow, mm2.Gen352, row.SyncSummary().OrZero()).Translate(row.SourceOffset().OrZero())
 	return translated.OldestSync, translated.Known && translated.Untranslatable
 }
 
-// IsCheckpointForgotten reports whether a checkpoint is uncommitted just as that bug would leave it.
-func IsCheckpointForgotten(row flow.GroupPartition) bool {
+// isCheckpointForgotten reports whether a checkpoint is uncommitted just as that bug would leave it.
+func isCheckpointForgotten(row flow.GroupPartition) bool {
 	start, isStartKnown := row.Flow.LastCheckpointTaskStartTime()
 	if !isStartKnown || !isUncommittedBelowNewestSync(row) || row.Checkpoint().OrZero().Time >= start {
 		return false
 	}
-	_, isBelow := LoadedSync(row)
+	_, isBelow := loadedSync(row)
 	return isBelow
 }
 
-// MayBeForgotten is like IsCheckpointForgotten, but allows for a task whose start time is unknown.
-func MayBeForgotten(row flow.GroupPartition) bool {
-	f := row.Flow
-	_, isStartKnown := f.LastCheckpointTaskStartTime()
-	isOld := !IsCheckpointCurrent(f, row.CheckpointTime())
-	return IsCheckpointForgotten(row) || !isStartKnown && isOld && isUncommittedBelowNewestSync(row)
+// Forgotten is like isCheckpointForgotten, but is unknown for an old checkpoint of a task whose start time is unknown.
+func Forgotten(row flow.GroupPartition) tristate.Value {
+	_, isStartKnown := row.Flow.LastCheckpointTaskStartTime()
+	switch isOld := !isCheckpointCurrent(row.Flow, row.CheckpointTime()); {
+	case isCheckpointForgotten(row):
+		return tristate.Yes
+	case !isStartKnown && isOld && isUncommittedBelowNewestSync(row):
+		return tristate.Unknown
+	}
+	return tristate.No
 }
 
 func isUncommittedBelowNewestSync(row flow.GroupPartition) bool {
@@ -56,7 +61,7 @@ func isUncommittedBelowNewestSync(row flow.GroupPartition) bool {
 func IsLeftToRest(row flow.GroupPartition) bool {
 	f := row.Flow
 	isExplained := row.TargetOffset().Known() || losesSyncsAtRestart(f)
-	if !isExplained || !flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row}) || !isCommitting(f) {
+	if !isExplained || !flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row}) || !IsCommitting(f) {
 		return false
 	}
 	if commitsOnlyLastRound(f) {
@@ -65,7 +70,7 @@ func IsLeftToRest(row flow.GroupPartition) bool {
 	start, isStartKnown := f.LastCheckpointTaskStartTime()
 	isOfEarlierTask := isStartKnown && row.CheckpointTime() < start && start < lastCommitTime(f)
 	// An affected task would have written the checkpoint again, if it could translate the same offset.
-	return isOfEarlierTask && mayLoseSyncsAtRestart(f) && (IsCheckpointForgotten(row) || offsetbounds.HasPassedCheckpoint(row))
+	return isOfEarlierTask && mayLoseSyncsAtRestart(f) && (isCheckpointForgotten(row) || offsetbounds.HasPassedCheckpoint(row))
 }
 
 // hasJustReachedLoadedSync reports whether a new checkpoint may be the first that such a task holds. The wait for its commit began
@@ -77,7 +82,7 @@ func hasJustReachedLoadedSync(row flow.GroupPartition) bool {
 	if !isStartKnown || !isNew || syncs == nil || !mayLoseSyncsAtRestart(f) || UncommittedSince(row) >= start {
 		return false
 	}
-	loaded, _ := LoadedSync(row)
+	loaded, _ := loadedSync(row)
 	consumed, produced := commit-loaded.Upstream, syncs.Newest.Upstream-loaded.Upstream
 	if consumed < produced-consumed {
 		return true
@@ -92,37 +97,51 @@ func commitsOnlyLastRound(f *flow.Flow) bool {
 	return f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
 }
 
-// MayBeFrozenByRestart reports whether the group's checkpoint stands where that bug would leave it, if the release is not known:
-// the restarted task has written others, and with all offset syncs it would have advanced this one too.
-func MayBeFrozenByRestart(row flow.GroupPartition) bool {
+// FrozenBelow returns the loaded offset sync if the group's checkpoint stands where that bug would leave it, and otherwise nil. The
+// restarted task has written others, and with all offset syncs it would have advanced this one too.
+func FrozenBelow(row flow.GroupPartition) *snapshot.Sync {
 	f, checkpoint, syncs := row.Flow, row.Checkpoint().OrZero(), row.SyncSummary().OrZero()
 	start, isStartKnown := f.LastCheckpointTaskStartTime()
 	wasPassedOver := isStartKnown && checkpoint.Time < start && start < f.LastCheckpointTime()
 	if syncs == nil || !mayLoseSyncsAtRestart(f) || !wasPassedOver || !offsetbounds.HasConsumedPastTargetOffset(row) {
-		return false
+		return nil
 	}
-	_, isBelow := LoadedSync(row)
+	loaded, isBelow := loadedSync(row)
 	fixed := flow.TranslatorForGeneration(f, mm2.Gen371, syncs).Translate(row.SourceOffset().OrZero())
-	return isBelow && fixed.Known && fixed.TargetOffset > checkpoint.Downstream
+	if isBelow && fixed.Known && fixed.TargetOffset > checkpoint.Downstream {
+		return &loaded
+	}
+	return nil
 }
 
-// MayLagBehindLoadedSyncs reports whether that bug is a possible reason why a group lacks a checkpoint.
-func MayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
+// BehindTask says whether that bug is why a group lacks a checkpoint.
+func BehindTask(row flow.GroupPartition) tristate.Value {
+	switch {
+	case !mayLagBehindLoadedSyncs(row):
+		return tristate.No
+	case isBehindItsTask(row):
+		return tristate.Yes
+	}
+	return tristate.Unknown
+}
+
+// mayLagBehindLoadedSyncs reports whether that bug is a possible reason why a group lacks a checkpoint.
+func mayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
 	f, syncs := row.Flow, row.SyncSummary().OrZero()
 	isBelowNewestSync := syncs != nil && syncs.Newest.Upstream > row.SourceOffset().OrZero()
 	return mayLoseSyncsAtRestart(f) && isBelowNewestSync && row.Checkpoint().Absent() && f.LastCheckpointTime() != 0
 }
 
-// IsBehindItsTask reports whether a group lacks a checkpoint as that bug would have it, although the task's start time is
+// isBehindItsTask reports whether a group lacks a checkpoint as that bug would have it, although the task's start time is
 // unknown. The group is below an offset sync that is older than a checkpoint's deadline: a task that started since has nothing
 // older, and one that holds an older sync would have used it by now.
-func IsBehindItsTask(row flow.GroupPartition) bool {
+func isBehindItsTask(row flow.GroupPartition) bool {
 	f, offset := row.Flow, row.SourceOffset().OrZero()
 	isInLog := offset >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
-	if !losesSyncsAtRestart(f) || !isInLog || !row.IsAssignedToCheckpointTask().OrZero() || !MayLagBehindLoadedSyncs(row) {
+	if !losesSyncsAtRestart(f) || !isInLog || !row.IsAssignedToCheckpointTask().OrZero() {
 		return false
 	}
 	return slices.ContainsFunc(flow.SyncsSinceLastRewind(row.SyncSummary().OrZero()), func(s syncstore.Sync) bool {
-		return s.Upstream > offset && !IsCheckpointCurrent(f, s.Time)
+		return s.Upstream > offset && !isCheckpointCurrent(f, s.Time)
 	})
 }

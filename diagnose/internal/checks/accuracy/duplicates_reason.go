@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -40,19 +40,19 @@ func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts, 
 	}
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	switch {
-	case links.IsLeftToRest(row):
+	case standing.ChainOf(row).Commit.IsLeftToRest:
 		return cmp.Or(bugThatDropsSyncs(row), syncsMayBeLost)
 	case origin == finding.FromIntervals:
 		return intervals
 	case lagMax >= flow.HugeOffsetLagMax:
 		return raisedLagMax
-	case origin == "" && links.HasOutrunCheckpoint(row):
+	case origin == "" && standing.ChainOf(row).Checkpoint.IsOutrun:
 		return lateCheckpoint
 	case origin == "":
 		return unknownReason
 	case lacksSyncForLastRecords(row) && lagMax <= flow.DefaultOffsetLagMax:
 		return unsyncedLastRecords
-	case links.OffsetSync(row).IsInDoubt():
+	case standing.ChainOf(row).OffsetSync.IsInDoubt():
 		return lateOffsetSync
 	case lagMax > flow.DefaultOffsetLagMax && parts.Rounding <= lagMax:
 		return raisedLagMax
@@ -83,7 +83,7 @@ func reasonForUnusedSync(row flow.GroupPartition) duplicatesReason {
 func lacksSyncForLastRecords(row flow.GroupPartition) bool {
 	f, newest := row.Flow, row.SyncSummary().OrZero().Newest
 	hasBug := f.PossibleReleases().SyncEmissionRules == mm2.SyncEmissionRuleSetOf(mm2.Emission341)
-	mayHaveStopped := links.OffsetSync(row).IsInDoubt() && links.IsIdle(f, finding.StageOffsetSyncs)
+	mayHaveStopped := standing.ChainOf(row).OffsetSync.IsInDoubt() && standing.JobsOf(f).OffsetSyncs.IsIdle
 	return hasBug && row.SourceOffset().OrZero() > newest.Upstream && !mayHaveStopped
 }
 
@@ -98,7 +98,7 @@ func bugThatDropsSyncs(row flow.GroupPartition) duplicatesReason {
 	switch {
 	case generations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0:
 		return onlyNewestSync
-	case generations&^mm2.LosesSyncsAtRestart == 0, links.MayBeFrozenByRestart(row):
+	case generations&^mm2.LosesSyncsAtRestart == 0, standing.ChainOf(row).Checkpoint.FrozenBelow != nil:
 		return syncsLostInRestart
 	}
 	return unknownReason

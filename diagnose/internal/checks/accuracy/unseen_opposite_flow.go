@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -79,7 +79,7 @@ func (p unseenFlow) showsNoLoop() bool {
 func (p unseenFlow) mayHideLoop() bool {
 	f := p.flow
 	isUnread := f.OppositeSyncs.Reason().IsRequestFailure() && f.MisplacedSyncsTopic.OrZero().Records > 0
-	isBusy := links.IsSyncCurrent(f, f.LastSyncTime())
+	isBusy := standing.DeadlinesOf(f).OffsetSync.Covers(f.LastSyncTime())
 	return isUnread && isBusy && (p.syncs == nil || p.areBothBusy())
 }
 
@@ -97,7 +97,7 @@ func (p unseenFlow) unreadTrace() *snapshot.UnknownReason {
 // writesPrefixedTopics reports whether the offset syncs are recent, and the source has a topic that they can belong to.
 func (p unseenFlow) writesPrefixedTopics() bool {
 	f := p.flow
-	isRecent := p.syncs != nil && links.IsSyncCurrent(f, p.syncs.LastRecordTime)
+	isRecent := p.syncs != nil && standing.DeadlinesOf(f).OffsetSync.Covers(p.syncs.LastRecordTime)
 	isReplica := func(t snapshot.Topic) bool { return f.IsReplicatedFromTarget(t.Name) }
 	return isRecent && slices.ContainsFunc(f.Src.Topics.OrZero(), isReplica)
 }
@@ -105,7 +105,7 @@ func (p unseenFlow) writesPrefixedTopics() bool {
 // areBothBusy reports whether both directions replicate now, as they always do in a loop.
 func (p unseenFlow) areBothBusy() bool {
 	f := p.flow
-	return p.syncs != nil && links.IsSyncCurrent(f, min(p.syncs.LastRecordTime, f.LastSyncTime()))
+	return p.syncs != nil && standing.DeadlinesOf(f).OffsetSync.Covers(min(p.syncs.LastRecordTime, f.LastSyncTime()))
 }
 
 func (p unseenFlow) Finding() *finding.Finding {

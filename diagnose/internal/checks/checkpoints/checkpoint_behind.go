@@ -9,8 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -45,7 +45,7 @@ func findOverdueCheckpoint(row flow.GroupPartition) check.Problem {
 	if activity.ConnectorDownReason(row.Flow, flow.CheckpointConnectorClass) != "" {
 		return nil // a checkpoint connector that is down has its own finding (MM2D-208)
 	}
-	missed := links.MissedCheckpoint(row)
+	missed := standing.ChainOf(row).Checkpoint.Missed
 	if missed == nil {
 		return nil
 	}

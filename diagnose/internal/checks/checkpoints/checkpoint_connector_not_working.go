@@ -13,7 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -36,7 +35,7 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 	}
 	running := f.RunningConfig.OrZero()
 	hasOnlySourceConnector := len(running.Checkpoint) == 0 && len(running.Source) > 0
-	if hasOnlySourceConnector && !links.HasWrittenCheckpointsSince(f, running.Time) {
+	if hasOnlySourceConnector && !standing.JobsOf(f).HasWrittenCheckpointsSince(running.Time) {
 		return missingConnector{f}
 	}
 	hasOnlyPastedResource := f.Model.IsFromPaste() && f.RunningConfig.Unknown() && f.Resource != nil
@@ -91,7 +90,7 @@ func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
 		return 0, false
 	}
 	deadline := f.GroupDiscoveryDeadlineMs()
-	if f.MsSincePreviousSnapshot() <= deadline || links.HasWrittenCheckpointsSince(f, assigned.Time) {
+	if f.MsSincePreviousSnapshot() <= deadline || standing.JobsOf(f).HasWrittenCheckpointsSince(assigned.Time) {
 		return 0, false
 	}
 	if start, known := f.ConnectorStartTime(flow.CheckpointConnectorClass); known {

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -78,7 +78,7 @@ func taskStillCommits(f *flow.Flow, c *snapshot.Checkpoint) bool {
 	if isOn, _, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled); !known || !isOn {
 		return false
 	}
-	if justEmitted := links.IsCheckpointCurrent(f, c.Time); justEmitted {
+	if justEmitted := standing.DeadlinesOf(f).Checkpoint.Covers(c.Time); justEmitted {
 		return true
 	}
 	possible := f.PossibleReleases().TranslationGenerations

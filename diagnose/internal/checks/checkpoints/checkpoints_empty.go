@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 var topicEmpty = check.Check{
@@ -25,7 +25,7 @@ func findEmptyCheckpointsTopic(f *flow.Flow) check.Problem {
 		return nil
 	}
 	for _, row := range f.GroupPartitions {
-		if row.Part >= 0 && links.Checkpoint(row).IsOverdue() {
+		if row.Part >= 0 && standing.ChainOf(row).Checkpoint.IsOverdue() {
 			return emptyCheckpointsTopic{flow: f, overdueGroup: row.Group}
 		}
 	}

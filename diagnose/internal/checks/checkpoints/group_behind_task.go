@@ -7,13 +7,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // findGroupBehindTask reports a lagging group without an offset on the target, in a release that has KAFKA-15905. It is for
 // a task of which it is unknown which offset syncs it has loaded.
 func findGroupBehindTask(row flow.GroupPartition) check.Problem {
-	if !row.TargetOffset().Absent() || !links.IsBehindItsTask(row) {
+	if !row.TargetOffset().Absent() || standing.ChainOf(row).Checkpoint.BehindTask != tristate.Yes {
 		return nil
 	}
 	return groupBehindTask{row}

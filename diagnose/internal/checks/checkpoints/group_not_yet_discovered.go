@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -23,10 +23,11 @@ var notDiscovered = check.Check{
 // findUndiscoveredGroup reports a group that passes the filters but is not yet assigned to a checkpoint task.
 func findUndiscoveredGroup(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	f := s.Flow
-	if !links.AwaitsDiscovery(f, s.Group) {
+	discovery := standing.DiscoveryOf(f, s.Group)
+	if discovery == standing.NotAwaited {
 		return nil
 	}
-	return undiscoveredGroup{flow: f, isOverdue: links.IsDiscoveryLate(f, s.Group)}
+	return undiscoveredGroup{flow: f, isOverdue: discovery == standing.DiscoveryLate}
 }
 
 type undiscoveredGroup struct {

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 var groupWithoutCheckpoint = check.Check{
@@ -20,7 +20,7 @@ var groupWithoutCheckpoint = check.Check{
 }.OnRow(findMissingCheckpoint)
 
 func findMissingCheckpoint(row flow.GroupPartition) check.Problem {
-	if links.Checkpoint(row).State != links.Late {
+	if standing.ChainOf(row).Checkpoint.State != standing.Late {
 		return nil
 	}
 	return missingCheckpoint{row}

@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -95,11 +94,11 @@ func showsOlderSyncsInTask(row flow.GroupPartition, c snapshot.Checkpoint) bool 
 }
 
 func findProbablyFrozenOffset(row flow.GroupPartition) check.Problem {
-	if !links.MayBeFrozenByRestart(row) {
+	loaded := standing.ChainOf(row).Checkpoint.FrozenBelow
+	if loaded == nil {
 		return nil
 	}
-	loaded, _ := links.LoadedSync(row)
-	return untranslatableOffset{row: row, sourceOffset: row.SourceOffset().OrZero(), oldestSync: loaded, hasSafeOffset: true, dependsOnRelease: true}
+	return untranslatableOffset{row: row, sourceOffset: row.SourceOffset().OrZero(), oldestSync: *loaded, hasSafeOffset: true, dependsOnRelease: true}
 }
 
 // isOutdatedInPaste reports whether a checkpoint in pasted output of Kafka's tools is outdated. Such output has no

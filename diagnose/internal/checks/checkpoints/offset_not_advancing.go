@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 var notAdvancing = check.Check{
@@ -21,12 +21,12 @@ var notAdvancing = check.Check{
 // findOldCheckpoint reports a late checkpoint for which findOverdueCheckpoint lacks the facts.
 func findOldCheckpoint(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	if !links.HasOutrunCheckpoint(row) {
+	if !standing.ChainOf(row).Checkpoint.IsOutrun {
 		return nil
 	}
-	isLate := links.Checkpoint(row).State == links.Late
+	isLate := standing.ChainOf(row).Checkpoint.State == standing.Late
 	isDown := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != "" || activity.MM2DownReason(f) != nil
-	if links.MissedCheckpoint(row) != nil || isDown || links.MayBeFrozenByRestart(row) && !isLate {
+	if standing.ChainOf(row).Checkpoint.Missed != nil || isDown || standing.ChainOf(row).Checkpoint.FrozenBelow != nil && !isLate {
 		return nil // these have their own findings
 	}
 	assigned, isKnown := f.AssignedGroups.Value()

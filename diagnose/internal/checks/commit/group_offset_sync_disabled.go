@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -172,7 +171,7 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 
 // mayBeServedByAnother reports whether follow, or another writer, may advance the offset in MirrorMaker 2's place.
 func mayBeServedByAnother(row flow.GroupPartition) bool {
-	return offsetbounds.MayCatchUp(row) || links.HasCurrentOffset(row) && !standing.UpkeepOf(row.Flow, row.Group).HasNoWriter
+	return offsetbounds.MayCatchUp(row) || standing.ChainOf(row).Commit.IsCurrent && !standing.UpkeepOf(row.Flow, row.Group).HasNoWriter
 }
 
 func oppositeFlowSyncs(f *flow.Flow) bool {

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -29,8 +29,8 @@ func findOffsetBelowLogStart(row flow.GroupPartition) check.Problem {
 	if offset >= start {
 		return nil
 	}
-	commit := links.Commit(row)
-	if mayBeCommitted := commit.State != links.Off && !commit.IsOverdue(); mayBeCommitted && row.Checkpoint().OrZero().Downstream >= start {
+	commit := standing.ChainOf(row).Commit.Link
+	if mayBeCommitted := commit.State != standing.Off && !commit.IsOverdue(); mayBeCommitted && row.Checkpoint().OrZero().Downstream >= start {
 		return nil
 	}
 	return offsetBelowLogStart{row: row, offset: offset, start: start, end: partition.End.OrZero()}

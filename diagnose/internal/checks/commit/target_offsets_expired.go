@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -56,7 +56,7 @@ func findExpiredOffset(row flow.GroupPartition, retentionMs int64) check.Problem
 	if f.MayExtrapolate() {
 		return nil // these versions emit and commit every checkpoint at each interval
 	}
-	isOverdue := removed.isExact && links.IsCommitDueSince(f, removed.at)
+	isOverdue := removed.isExact && standing.JobsOf(f).IsCommitDueSince(removed.at)
 	return expiredOffset{row: row, retentionMs: retentionMs, removed: removed, isRecommitOverdue: isOverdue}
 }
 
@@ -82,7 +82,7 @@ type offsetRemoval struct {
 }
 
 func findRemoval(row flow.GroupPartition) (offsetRemoval, bool) {
-	if at, wasRemoved := links.RemovalOf(row); wasRemoved {
+	if at, wasRemoved := standing.ChainOf(row).Commit.RemovedAt.Value(); wasRemoved {
 		return offsetRemoval{at: at, isExact: true}, true
 	}
 	if previous, ok := row.InPreviousSnapshot(); ok && previous.TargetOffset().Known() && row.TargetOffset().Absent() {

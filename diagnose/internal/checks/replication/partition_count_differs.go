@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -37,7 +37,7 @@ func findPartitionCountDifference(row flow.GroupPartition) check.Problem {
 	for _, partition := range source.Partitions {
 		firstRecordAt := partition.FirstRecordTime.OrZero()
 		isMissing := p.onSource > p.onTarget && int(partition.ID) >= p.onTarget
-		if isMissing && firstRecordAt > 0 && links.IsTopicRefreshDue(row.Flow, row.Flow.Model.SnapshotEndMs-firstRecordAt) {
+		if isMissing && firstRecordAt > 0 && standing.DeadlinesOf(row.Flow).TopicSearch.FitsIn(row.Flow.Model.SnapshotEndMs-firstRecordAt) {
 			p.overdue = &partition
 			break
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
@@ -41,7 +41,7 @@ func findUnassignedPartition(row flow.GroupPartition) check.Problem {
 	connectorStart, _ := f.ConnectorStartTime(flow.SourceConnectorClass)
 	waitingMs := f.Model.SnapshotEndMs - max(backlog.OldestTimestampMs, connectorStart)
 	logged := followerError(f)
-	if logged == nil && !links.IsTopicRefreshDue(f, waitingMs) {
+	if logged == nil && !standing.DeadlinesOf(f).TopicSearch.FitsIn(waitingMs) {
 		return nil
 	}
 	return unassignedPartition{row: row, backlog: backlog, followerError: logged}

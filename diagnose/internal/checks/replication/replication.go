@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -29,7 +29,7 @@ func partitionAgeUnknownReason(f *flow.Flow, source *snapshot.Topic, from int) (
 		if int(p.ID) < from {
 			continue
 		}
-		if at := p.FirstRecordTime.OrZero(); at > 0 && links.IsTopicRefreshDue(f, f.Model.SnapshotEndMs-at) {
+		if at := p.FirstRecordTime.OrZero(); at > 0 && standing.DeadlinesOf(f).TopicSearch.FitsIn(f.Model.SnapshotEndMs-at) {
 			return nil
 		}
 		mayHaveRecords := !p.End.Known() || p.End.OrZero() > p.Start.OrZero()

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -115,7 +115,7 @@ func (lastingLag) Fixes(m check.MergedFinding) []repair.Fix {
 // noteRecentStart lowers a finding of replication lag to info if the source connector has only just started on its backlog.
 func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
 	start, known := f.LastSourceTaskStartTime()
-	if age := f.Model.SnapshotEndMs - start; known && !links.IsTopicRefreshDue(f, age) {
+	if age := f.Model.SnapshotEndMs - start; known && !standing.DeadlinesOf(f).TopicSearch.FitsIn(age) {
 		fd.Severity = finding.Info
 		fd.Cause += fmt.Sprintf(". The source connector started %s ago and is replicating the backlog",
 			finding.FormatAge(age))

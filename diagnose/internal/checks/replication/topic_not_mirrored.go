@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -46,7 +46,7 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 		p.cause = connectorDown
 	case f.ConnectorJustStarted(flow.SourceConnectorClass):
 		p.cause = connectorStarting
-	case !hasRecords || !links.IsTopicRefreshDue(f, p.ageMs):
+	case !hasRecords || !standing.DeadlinesOf(f).TopicSearch.FitsIn(p.ageMs):
 		p.cause = notYetDiscovered
 	default:
 		p.cause = discoveryOverdue

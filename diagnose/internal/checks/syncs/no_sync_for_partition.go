@@ -9,8 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -32,7 +32,7 @@ func findMissingSync(row flow.GroupPartition) check.Problem {
 	if !row.SyncSummary().Absent() || !f.Syncs.Known() {
 		return nil // a missing offset-syncs topic has its own finding (MM2D-101)
 	}
-	if links.OffsetSync(row).State != links.Late || !row.SourceOffset().Known() {
+	if standing.ChainOf(row).OffsetSync.State != standing.Late || !row.SourceOffset().Known() {
 		return nil
 	}
 	// A checkpoint proves that a sync existed, except before 3.3.0 (KAFKA-12635).

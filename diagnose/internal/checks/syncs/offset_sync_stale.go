@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -24,11 +24,11 @@ var stale = check.Check{
 }.OnRow(findOverdueSync)
 
 func overdueSyncUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	return links.MissedSync(s.Row).Reason()
+	return standing.ChainOf(s.Row).OffsetSync.Missed.Reason()
 }
 
 func findOverdueSync(row flow.GroupPartition) check.Problem {
-	if miss, isMissed := links.MissedSync(row).Value(); isMissed {
+	if miss, isMissed := standing.ChainOf(row).OffsetSync.Missed.Value(); isMissed {
 		return overdueSync{row, miss}
 	}
 	return nil
@@ -36,7 +36,7 @@ func findOverdueSync(row flow.GroupPartition) check.Problem {
 
 type overdueSync struct {
 	row flow.GroupPartition
-	links.SyncMiss
+	standing.SyncMiss
 }
 
 func (p overdueSync) Finding() *finding.Finding {

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -74,7 +74,7 @@ func (d *aclDenial) addIfLockedOut(row flow.GroupPartition, needed []access.Oper
 	d.onTarget = slices.DeleteFunc(needed, func(op access.Operation) bool { return !walk.IsLockedOut(f, f.Dst, principal, op) })
 }
 
-func isOverdue(row flow.GroupPartition) bool { return links.Commit(row).IsOverdue() }
+func isOverdue(row flow.GroupPartition) bool { return standing.ChainOf(row).Commit.IsOverdue() }
 
 var committingPrincipalCache flow.Cache[string]
 

@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
@@ -65,7 +64,7 @@ func awaitsTargetPartition(row flow.GroupPartition) bool {
 }
 
 func awaitsDiscovery(row flow.GroupPartition) bool {
-	return needsCheckpoints(row) && links.AwaitsDiscovery(row.Flow, row.Group)
+	return needsCheckpoints(row) && standing.DiscoveryOf(row.Flow, row.Group) != standing.NotAwaited
 }
 
 // needsCheckpoints includes a group that has nothing outstanding, since it may consume again. A move sets the offsets itself.

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -17,7 +17,7 @@ var slowRound = check.Check{Code: codes.LatencyBudget, Applies: flow.HasGroupPar
 
 // findSlowRound reports a checkpoint task that works, but spends more time on its groups than its interval lasts.
 func findSlowRound(f *flow.Flow) check.Problem {
-	isWorking := links.IsCheckpointCurrent(f, f.LastCheckpointTime())
+	isWorking := standing.DeadlinesOf(f).Checkpoint.Covers(f.LastCheckpointTime())
 	if round := f.CheckpointRound(); round.IsSlow() && isWorking {
 		return slowCheckpointTask{flow: f, round: round}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/links"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -110,7 +110,7 @@ func isCheckpointDueSince(row flow.GroupPartition, start int64) bool {
 	if !row.IsAssignedToCheckpointTask().OrZero() || justAssigned {
 		return false
 	}
-	if missed := links.MissedCheckpoint(row); missed != nil && missed.Certain {
+	if missed := standing.ChainOf(row).Checkpoint.Missed; missed != nil && missed.Certain {
 		return true
 	}
 	generations := f.PossibleReleases().TranslationGenerations
