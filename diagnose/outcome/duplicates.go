@@ -50,7 +50,7 @@ func excessOfRounding(row flow.GroupPartition, lasting *finding.CountRange) Exce
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	lag := row.SyncSummary().OrZero().Newest.Upstream - row.SourceOffset().OrZero()
 	// Since 3.7.0, each offset flush writes an offset sync whatever the setting says (KAFKA-15906).
-	hasMissedFlush := ageMs > f.OffsetFlushDeadlineMs()+f.CheckpointRound().Ms() || f.Model.IsFromPaste()
+	hasMissedFlush := standing.DeadlinesOf(f).OffsetSync.IsExceededBy(ageMs-f.CheckpointRound().Ms()) || f.Model.IsFromPaste()
 	isFromLagMax := lagMax > flow.DefaultOffsetLagMax && lasting.IsAtMost(lagMax) && hasMissedFlush
 	isOld := ageMs > frozenAfterMs(f) || f.Model.IsFromPaste() // until then, a burst explains any rounding (KAFKA-14610)
 	switch {

@@ -42,7 +42,7 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 
 	lastWork := lastSignOfWork(row)
 	idleMs := f.Model.SnapshotStartMs - lastWork
-	if idleMs <= pendingDeadlineMs(f) || f.Model.IsFromPaste() { // pasted output shows no times, and is never healthy
+	if !standing.DeadlinesOf(f).WholeChain().IsExceededBy(idleMs) || f.Model.IsFromPaste() { // pasted output shows no times, and is never healthy
 		return finding.OutcomePending, &start
 	}
 	start.Stalled, start.DueSeconds = true, 0
@@ -109,13 +109,6 @@ func describeUndatedBacklog(row flow.GroupPartition) string {
 	}
 	wait := time.Duration(activity.ReplicationDeadlines(row.Flow).FaultMs) * time.Millisecond
 	return fmt.Sprintf("%s. Run again with --observe %s to see whether it catches up", text, wait)
-}
-
-// pendingDeadlineMs returns the time in which a working MirrorMaker 2 discovers a partition and a group, replicates,
-// emits a checkpoint and commits it. An unknown interval counts with its default, so there always is a deadline.
-func pendingDeadlineMs(f *flow.Flow) int64 {
-	discoveryMs := max(f.TopicDiscoveryDeadlineMs(), f.GroupDiscoveryDeadlineMs())
-	return min(discoveryMs+f.OffsetFlushDeadlineMs()+f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs(), lag.MaxPendingMs)
 }
 
 // lastSignOfWork returns the newest time (Unix ms) at which MirrorMaker 2 worked on this group partition, or got a reason

@@ -3,6 +3,7 @@ package outcome
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 )
 
 // Under traffic, some record, checkpoint or commit is always pending. This file distinguishes that from work that is late.
@@ -11,7 +12,7 @@ import (
 func isOrdinaryWait(row flow.GroupPartition) bool {
 	model, progress := row.Flow.Model, activity.Progress(row)
 	isOverFixedLimit := ExceedsDuplicatesLimit(row) && !IsJudgedByDesign(row)
-	hasOldBacklog := progress.Records > 0 && progress.AgeMs.OrZero() > activity.ReplicationDeadlines(row.Flow).FaultMs
+	hasOldBacklog := progress.Records > 0 && standing.DeadlinesOf(row.Flow).Records.IsExceededBy(progress.AgeMs.OrZero())
 	return !isOverFixedLimit && !hasOldBacklog && !model.IsFromPaste()
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -130,7 +131,7 @@ func (d *departure) observeCheckpoints(f *flow.Flow, e Entry, group string) {
 	}
 	for tp, before := range d.offsets {
 		checkpoint := f.CheckpointFor(group, f.TargetTopicName(tp.Topic), tp.Partition)
-		isLate := checkpoint != nil && checkpoint.Time > e.Times.Written.UnixMilli()+f.CheckpointDeadlineMs()
+		isLate := checkpoint != nil && standing.DeadlinesOf(f).Checkpoint.IsExceededBy(checkpoint.Time-e.Times.Written.UnixMilli())
 		if isLate && checkpoint.Upstream > before && !e.IsTwoWay {
 			d.hasCommitted = true
 		}

@@ -32,11 +32,11 @@ func IsLogMessageStale(f *flow.Flow, s snapshot.LogMessage) bool {
 		return false
 	case slices.Contains(fatalLogKinds, s.Kind):
 		return recoveredSince(f, s)
-	case logEndTime(f, s)-s.LastSeen > max(errorRepeatMs, f.GroupSyncDeadlineMs(), f.CheckpointDeadlineMs()), age > maxZoneOffsetMs+errorRepeatMs:
+	case wouldHaveRecurred(f, logEndTime(f, s)-s.LastSeen), age > maxZoneOffsetMs+errorRepeatMs:
 		return true
 	case hasBurstEnded(f, s):
 		return true
-	case age <= f.GroupSyncDeadlineMs():
+	case !standing.DeadlinesOf(f).Commit.IsExceededBy(age):
 		return false
 	case s.Group != "":
 		return isGroupSynced(f, s.Group) || hasStoppedRecurring(f, s) && isGroupKeepingUp(f, s.Group, lastSeenInUTC(f, s))
@@ -148,7 +148,8 @@ func recoveredSince(f *flow.Flow, s snapshot.LogMessage) bool {
 	state := activity.StatusOf(f).Process
 	hasNoFailure := f.Tasks.Known() && activity.ConnectorDownReason(f, connector) == "" && state < activity.LivenessSuspect
 	runsNow := s.Kind == mm2.LineTaskFailed && !f.Model.IsFromPaste() && hasNoFailure
-	return max(start, written) > lastSeenInUTC(f, s)+flow.DeadlineMarginMs || runsNow && f.Model.SnapshotEndMs-s.LastSeen > f.GroupSyncDeadlineMs()
+	isOld := standing.DeadlinesOf(f).Commit.IsExceededBy(f.Model.SnapshotEndMs - s.LastSeen)
+	return max(start, written) > lastSeenInUTC(f, s)+flow.DeadlineMarginMs || runsNow && isOld
 }
 
 // isGroupSynced reports whether the group's checkpoints are up to date and committed on the target, for all topics that pass the filters.
@@ -163,7 +164,8 @@ func isGroupSynced(f *flow.Flow, group string) bool {
 
 // hasStoppedRecurring reports whether the log goes on without a message for longer than a checkpoint and its commit take.
 func hasStoppedRecurring(f *flow.Flow, s snapshot.LogMessage) bool {
-	return logEndTime(f, s)-s.LastSeen > f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs()
+	d := standing.DeadlinesOf(f)
+	return d.Checkpoint.Then(d.Commit).IsExceededBy(logEndTime(f, s) - s.LastSeen)
 }
 
 // isGroupKeepingUp reports whether the group has had a checkpoint since a time (Unix ms), and no commit on the target is
@@ -199,4 +201,10 @@ func lastWriteTime(f *flow.Flow, topic string) (at int64) {
 		}
 	}
 	return at
+}
+
+// wouldHaveRecurred reports whether every job that repeats an error has had its turn in the given time.
+func wouldHaveRecurred(f *flow.Flow, quietMs int64) bool {
+	d := standing.DeadlinesOf(f)
+	return quietMs > errorRepeatMs && d.Commit.IsExceededBy(quietMs) && d.Checkpoint.IsExceededBy(quietMs)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -112,7 +113,7 @@ func (t *test) isAllowed(op access.Operation) tristate.Value {
 func (t *test) isProducerInDoubt() bool {
 	f := t.flow
 	isOfWorker := t.Client == steps.TaskProducer && t.Principal == t.worker.ProducerPrincipal
-	hasJustWritten := f.Model.SnapshotEndMs-f.LastCheckpointTime() <= max(f.CheckpointDeadlineMs(), minRevokedAgeMs)
+	hasJustWritten := isRecentWrite(f.Model.SnapshotEndMs-f.LastCheckpointTime(), standing.DeadlinesOf(f).Checkpoint)
 	return isOfWorker && hasJustWritten && aclsOf(f, t.Cluster).denies(t.Principal, access.TopicOperation("WRITE", f.CheckpointsTopic))
 }
 

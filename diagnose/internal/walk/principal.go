@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -98,16 +99,21 @@ func DeniedOperations(f *flow.Flow, c *flow.Cluster, operations []access.Operati
 // is checking the wrong principal (the broker may use mapping rules or a principal builder), and the ACLs prove
 // nothing.
 func IsPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
-	wasWrittenDespiteACLs := func(topic string, lastWrite, intervalMs int64) bool {
+	wasWrittenDespiteACLs := func(topic string, lastWrite int64, deadline standing.Deadline) bool {
 		ageMs := f.Model.SnapshotEndMs - lastWrite
 		if lastWrite == 0 || ageMs >= recentWriteMaxAgeMs || !aclsOf(f, c).denies(PrincipalOn(f, c), access.TopicOperation("WRITE", topic)) {
 			return false
 		}
 		// Other ACLs show that the brokers know the name. The right may have been revoked since the last write.
-		return ageMs <= max(intervalMs, minRevokedAgeMs) || !aclsOf(f, c).isNamed[PrincipalOn(f, c)]
+		return isRecentWrite(ageMs, deadline) || !aclsOf(f, c).isNamed[PrincipalOn(f, c)]
 	}
-	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.LastSyncTime(), f.OffsetFlushDeadlineMs()) {
+	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.LastSyncTime(), standing.DeadlinesOf(f).OffsetSync) {
 		return true
 	}
-	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, f.LastCheckpointTime(), f.CheckpointDeadlineMs())
+	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, f.LastCheckpointTime(), standing.DeadlinesOf(f).Checkpoint)
+}
+
+// isRecentWrite reports whether a write of this age is recent enough for its right to be taken as still in force.
+func isRecentWrite(ageMs int64, next standing.Deadline) bool {
+	return ageMs <= minRevokedAgeMs || !next.IsExceededBy(ageMs)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
@@ -26,7 +27,7 @@ var outdatedSync = check.Check{
 func findEarlyTranslations(f *flow.Flow) check.Problem {
 	bug, _ := bugs.Lookup("KAFKA-13659")
 	version, sinceStartMs := f.PossibleReleases().Version, f.Model.SnapshotEndMs-lastCheckpointTaskStart(f)
-	if version.IsZero() || !bug.AffectsVersion(version) || sinceStartMs > f.CheckpointDeadlineMs() {
+	if version.IsZero() || !bug.AffectsVersion(version) || standing.DeadlinesOf(f).Checkpoint.IsExceededBy(sinceStartMs) {
 		return nil
 	}
 	rows := lists.Filter(f.GroupPartitions, usesOutdatedSync)

@@ -89,13 +89,13 @@ func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
 	if !known || assigned.Tasks > 0 || countEligibleGroups(f) == 0 {
 		return 0, false
 	}
-	deadline := f.GroupDiscoveryDeadlineMs()
-	if f.MsSincePreviousSnapshot() <= deadline || standing.JobsOf(f).HasWrittenCheckpointsSince(assigned.Time) {
+	search := standing.DeadlinesOf(f).GroupSearch
+	if !search.IsExceededBy(f.MsSincePreviousSnapshot()) || standing.JobsOf(f).HasWrittenCheckpointsSince(assigned.Time) {
 		return 0, false
 	}
 	if start, known := f.ConnectorStartTime(flow.CheckpointConnectorClass); known {
 		now := f.Model.SnapshotEndMs
-		return now - start, min(now-start, now-assigned.Time) > deadline
+		return now - start, search.IsExceededBy(min(now-start, now-assigned.Time))
 	}
 	if !isConnectorRunning(f) || !isConnectorRunning(f.InPreviousSnapshot()) {
 		return 0, false

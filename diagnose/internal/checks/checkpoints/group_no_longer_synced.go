@@ -62,7 +62,7 @@ func hasOldOffsets(f *flow.Flow, g *snapshot.Group) bool {
 func hasRunOnSinceLastRound(row flow.GroupPartition) bool {
 	f, committedAt := row.Flow, row.TargetCommit().OrZero().Time
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
-	isOfLastRound := hasCheckpoint && committedAt > 0 && committedAt <= checkpoint.Time+f.CheckpointDeadlineMs()
+	isOfLastRound := hasCheckpoint && committedAt > 0 && !standing.DeadlinesOf(f).Checkpoint.IsExceededBy(committedAt-checkpoint.Time)
 	hasRunOn := f.Src.GroupHasMembers(row.Group) && offsetbounds.HasPassedCheckpoint(row)
 	return isOfLastRound && hasRunOn && !offsetbounds.KeepsUp(row)
 }

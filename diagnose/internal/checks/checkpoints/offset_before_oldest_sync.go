@@ -89,7 +89,7 @@ func showsOlderSyncsInTask(row flow.GroupPartition, c snapshot.Checkpoint) bool 
 		return false
 	}
 	taskStart, _ := f.LastCheckpointTaskStartTime()
-	isFresh := c.Time > max(taskStart, f.Model.SnapshotStartMs-f.CheckpointDeadlineMs())
+	isFresh := c.Time > taskStart && !standing.DeadlinesOf(f).Checkpoint.FitsIn(f.Model.SnapshotStartMs-c.Time)
 	return isFresh && c.Upstream < row.SyncSummary().OrZero().Oldest.Upstream
 }
 

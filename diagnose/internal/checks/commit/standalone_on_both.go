@@ -93,7 +93,7 @@ func hasFreshCommitWithoutMembers(row flow.GroupPartition) bool {
 // isLedBySource goes by the checkpoint. A job that has just moved has a new one too, but is ahead of the source.
 func isLedBySource(row flow.GroupPartition) bool {
 	f := row.Flow
-	hasNewCheckpoint := f.Model.SnapshotStartMs-row.CheckpointTime() <= f.CheckpointDeadlineMs()
+	hasNewCheckpoint := standing.DeadlinesOf(f).Checkpoint.Covers(row.CheckpointTime())
 	return hasNewCheckpoint && !isAheadOf(row, row.SourceOffset().ValueOr(-1)) && standing.RowOf(row).Progress != standing.Moved
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -24,7 +25,7 @@ var longBacklog = check.Check{
 // findLongBacklog reports a partition that is being replicated but is far behind.
 func findLongBacklog(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	isMeasuredDirectly := f.MsSincePreviousSnapshot() >= activity.ReplicationDeadlines(f).FaultMs
+	isMeasuredDirectly := standing.DeadlinesOf(f).Records.FitsIn(f.MsSincePreviousSnapshot())
 	backlog := activity.Progress(row)
 	if backlog.CatchUp.Length != lag.Long || backlog.State == lag.Growing || isMeasuredDirectly || !canJudgeBacklog(f) {
 		return nil
@@ -41,7 +42,7 @@ func canJudgeBacklog(f *flow.Flow) bool {
 // purpose. A connector that drops records, or skips aborted ones, leaves no sign on the target that it has read them.
 func backlogUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f, backlog := s.Flow, activity.Progress(s.Row)
-	isOld := backlog.HasDatedBacklog() && backlog.AgeMs.OrZero() >= activity.ReplicationDeadlines(f).FaultMs
+	isOld := backlog.HasDatedBacklog() && standing.DeadlinesOf(f).Records.FitsIn(backlog.AgeMs.OrZero())
 	if !isOld || backlog.State == lag.Growing || !canJudgeBacklog(f) {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -32,7 +33,7 @@ func findOpenTransaction(row flow.GroupPartition) check.Problem {
 	f, target := row.Flow, row.TargetPartition().OrZero()
 	if isUnstable(target) {
 		since := row.ReplicatedBeyondSince(target.LastStable.OrZero())
-		if ageMs := f.Model.SnapshotStartMs - since; since > 0 && ageMs > activity.ReplicationDeadlines(f).FaultMs {
+		if ageMs := f.Model.SnapshotStartMs - since; since > 0 && standing.DeadlinesOf(f).Records.IsExceededBy(ageMs) {
 			return blockedPartition{row: row, cluster: f.Dst, topic: row.TargetTopicName, log: target, ageMs: ageMs}
 		}
 	}

@@ -43,8 +43,8 @@ func findLastingLag(row flow.GroupPartition) check.Problem {
 // hasOldUnreplicatedRecords reports whether records that existed in the previous snapshot are still not replicated,
 // although the target partition has grown. It returns a reason if that is unknown.
 func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.UnknownReason) {
-	f, deadlineMs := row.Flow, activity.ReplicationDeadlines(row.Flow).FaultMs
-	if f.MsSincePreviousSnapshot() < deadlineMs || activity.SourceConnectorDownReason(row.SourceConnector()) != "" {
+	f, deadline := row.Flow, standing.DeadlinesOf(row.Flow).Records
+	if !deadline.FitsIn(f.MsSincePreviousSnapshot()) || activity.SourceConnectorDownReason(row.SourceConnector()) != "" {
 		return false, nil
 	}
 	if activity.Progress(row).State == lag.Growing { // findGrowingLag reports it
@@ -63,7 +63,7 @@ func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.Unknown
 	}
 	// The stored offset trails by up to one offset.flush.interval.ms, so by itself it takes twice as long to show a lag.
 	_, isStored := storedConnectorOffset(row)
-	isShownByStoredOffset := isStored && now.Next > before.Next && f.MsSincePreviousSnapshot() >= 2*deadlineMs
+	isShownByStoredOffset := isStored && now.Next > before.Next && deadline.Then(deadline).FitsIn(f.MsSincePreviousSnapshot())
 	if now.NextUnknown != nil && !isShownByStoredOffset {
 		return false, now.NextUnknown
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -48,7 +49,7 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 		p.idleMs = backlog.Standstill.DurationMs
 	}
 	p.cause = p.findCause(taskStart)
-	isOverdue := backlog.State == lag.Stalled && p.idleMs >= backlogDeadlineMs(f, backlog)
+	isOverdue := backlog.State == lag.Stalled && backlogDeadline(f, backlog).FitsIn(p.idleMs)
 	cannotBegin := p.cause == causeNoResetPolicy && !backlog.HasAdvanced
 	if !isOverdue && !cannotBegin {
 		return nil
@@ -73,18 +74,16 @@ func AwaitsProofOfStall(row flow.GroupPartition) bool {
 
 // mayHaveJustStarted reports whether the source task may have had no time to poll.
 func (p overdueBacklog) mayHaveJustStarted() bool {
-	return !p.isTaskStartKnown && p.backlog.UnchangedMs < activity.ReplicationDeadlines(p.row.Flow).StandstillMs
+	return !p.isTaskStartKnown && !standing.DeadlinesOf(p.row.Flow).Poll.FitsIn(p.backlog.UnchangedMs)
 }
 
-// backlogDeadlineMs returns how long a backlog may show no progress. A partition of which nothing was replicated may
+// backlogDeadline returns how long a backlog may show no progress. A partition of which nothing was replicated may
 // not have been discovered yet.
-func backlogDeadlineMs(f *flow.Flow, backlog *lag.Progress) int64 {
-	d := activity.ReplicationDeadlines(f)
-	deadlineMs := d.FaultMs
+func backlogDeadline(f *flow.Flow, backlog *lag.Progress) standing.Deadline {
 	if backlog.LastProgressMs == 0 {
-		deadlineMs = max(d.DiscoveryMs, d.TraceMs)
+		return standing.DeadlinesOf(f).FirstRecords.Capped()
 	}
-	return min(deadlineMs, lag.MaxPendingMs)
+	return standing.DeadlinesOf(f).Records.Capped()
 }
 
 func (p overdueBacklog) findCause(taskStart int64) overdueCause {
@@ -123,7 +122,7 @@ var oldBacklogCache flow.Cache[bool]
 // partitions. A consumer fetches its partitions in turn, and if thousands of them have a backlog, it takes minutes to
 // reach each one.
 func mayAwaitItsTurn(f *flow.Flow, idleMs int64) bool {
-	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms < activity.ReplicationDeadlines(f).FaultMs }
+	isRecent := func(ms int64) bool { return !standing.DeadlinesOf(f).Records.FitsIn(f.Model.SnapshotStartMs - ms) }
 	if idleMs < longestTurnMs {
 		return isRecent(f.LastSyncTime())
 	}

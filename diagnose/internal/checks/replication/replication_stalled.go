@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -45,7 +46,7 @@ type stalledPartition struct {
 // snapshots must be far enough apart for a healthy source connector to have replicated a record.
 func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
 	f, progress, apartMs := row.Flow, activity.Progress(row), row.Flow.MsSincePreviousSnapshot()
-	if apartMs < activity.ReplicationDeadlines(f).FaultMs || progress.UnchangedMs < apartMs || progress.State == lag.Growing {
+	if !standing.DeadlinesOf(f).Records.FitsIn(apartMs) || progress.UnchangedMs < apartMs || progress.State == lag.Growing {
 		return stalledPartition{}, false
 	}
 	previous, _ := row.InPreviousSnapshot()

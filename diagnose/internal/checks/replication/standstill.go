@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -35,9 +36,9 @@ func describeStandstill(f *flow.Flow, rows []flow.GroupPartition) string {
 		}
 	}
 	advice := "check MirrorMaker 2's log for errors about these topics"
-	if d := activity.ReplicationDeadlines(f); shortestMs < d.FaultMs {
+	if d := standing.DeadlinesOf(f); !d.Records.FitsIn(shortestMs) {
 		advice = fmt.Sprintf("run again with --observe %s to find out which",
-			time.Duration(d.FaultMs+d.StandstillMs)*time.Millisecond)
+			time.Duration(d.Records.Then(d.Poll).Ms())*time.Millisecond)
 	}
 	return fmt.Sprintf("for %s nothing was replicated from %s (such as %s-%d), although %s %s: MirrorMaker 2 is "+
 		"restarting or has stopped replicating; %s",

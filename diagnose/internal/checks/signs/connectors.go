@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -34,7 +35,7 @@ func sourceConnectorWithoutTasks(f *flow.Flow) []Sign {
 
 func checkpointConnectorWithoutTasks(f *flow.Flow) []Sign {
 	assigned, isKnown := f.AssignedGroups.Value()
-	awaitsNextSearch := assigned.Time > 0 && f.Model.SnapshotEndMs-assigned.Time < f.GroupDiscoveryDeadlineMs()
+	awaitsNextSearch := assigned.Time > 0 && !standing.DeadlinesOf(f).GroupSearch.FitsIn(f.Model.SnapshotEndMs-assigned.Time)
 	if !isKnown || assigned.Tasks > 0 || awaitsNextSearch {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -46,7 +47,7 @@ func (a abandonedTopic) isWrittenAlongside() bool {
 		return false
 	}
 	if a.wasRenamed() {
-		switchedAt += a.f.OffsetFlushDeadlineMs()
+		return standing.DeadlinesOf(a.f).OffsetSync.FitsIn(a.topic.LastRecordTime - switchedAt)
 	}
 	return a.topic.LastRecordTime >= switchedAt
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -57,7 +58,8 @@ func hasChangedPolicy(f *flow.Flow) bool {
 			return false
 		}
 		earlier, last := earlierTargetTopic(f, p.Topic)
-		return earlier != "" && last >= p.LastRewind.Before.Time-f.CheckpointDeadlineMs() && last < p.LastRewind.After.Time
+		wasCurrent := !standing.DeadlinesOf(f).Checkpoint.IsExceededBy(p.LastRewind.Before.Time - last)
+		return earlier != "" && wasCurrent && last < p.LastRewind.After.Time
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -46,7 +47,7 @@ func syncsTopicOf(f *flow.Flow) snapshot.TopicLocation {
 
 // isNewerThanSyncsTopic reports whether a topic was written to later than the flow's offset-syncs topic.
 func isNewerThanSyncsTopic(f *flow.Flow, t snapshot.TopicLocation) bool {
-	return t.LastRecordTime > syncsTopicOf(f).LastRecordTime+f.OffsetFlushDeadlineMs()
+	return standing.DeadlinesOf(f).OffsetSync.IsExceededBy(t.LastRecordTime - syncsTopicOf(f).LastRecordTime)
 }
 
 // thenSetExactOffsets returns step, followed by the steps that set the offsets of all groups by comparing records.

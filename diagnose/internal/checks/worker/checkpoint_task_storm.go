@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -144,10 +145,11 @@ func (p frequentTaskRestarts) describeConsequence(fd *finding.Finding) {
 	if discardsSyncs {
 		fd.Bugs = []string{"KAFKA-15905"}
 	}
-	switch firstCommitMs := f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs(); {
-	case p.medianGapMs() < firstCommitMs:
+	deadlines := standing.DeadlinesOf(f)
+	switch firstCommit := deadlines.Checkpoint.Then(deadlines.Commit); {
+	case !firstCommit.FitsIn(p.medianGapMs()):
 		fd.Consequence = fmt.Sprintf("A checkpoint and its commit need up to %s after a task starts, so groups on %s "+
-			"get their offsets late or never.", finding.FormatAge(firstCommitMs), f.Target)
+			"get their offsets late or never.", finding.FormatAge(firstCommit.Ms()), f.Target)
 	case discardsSyncs:
 		fd.Consequence = "After each task restart, a lagging group gets no checkpoints until it has caught up on the " +
 			"source. Versions 3.4.1 to 3.7.0 keep only the newest offset sync across a restart (KAFKA-15905)."

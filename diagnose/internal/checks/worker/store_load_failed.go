@@ -95,7 +95,7 @@ func hasNoCheckpointSince(f *flow.Flow, checkpoints snapshot.CheckpointSummary, 
 // isTooRecentForCheckpoint reports whether a task that started, or got its groups, at the given time may still be about
 // to write its first checkpoint.
 func isTooRecentForCheckpoint(f *flow.Flow, at int64) bool {
-	return f.Model.SnapshotStartMs-at < f.CheckpointDeadlineMs()+flow.StartupGraceMs
+	return !standing.DeadlinesOf(f).Checkpoint.FitsIn(f.Model.SnapshotStartMs - at - flow.StartupGraceMs)
 }
 
 // isCheckpointDueSince reports whether a healthy task that started at the given time would have checkpointed the group
