@@ -2,7 +2,7 @@ package standing
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
 )
 
 // Group says where a consumer group lives, in terms of one flow's source and target.

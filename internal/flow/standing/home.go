@@ -1,6 +1,6 @@
 package standing
 
-import "github.com/mm2doctor/mm2doctor/internal/flow/residence"
+import "github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
 
 type (
 	// Residence says where a group is assigned, where it runs, and from which cluster it is judged.

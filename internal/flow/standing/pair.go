@@ -2,7 +2,7 @@ package standing
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 

@@ -2,8 +2,8 @@ package standing
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/selection"
 )
 
 // Roster lists the groups of a flow's source that the flow does not protect, by the reason.

@@ -2,9 +2,9 @@ package standing
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
-	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/scope"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/selection"
 )
 
 // Scope is what a diagnosis is made for. It is the zero value for a model that is not diagnosed.

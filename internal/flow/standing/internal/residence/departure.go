@@ -3,7 +3,7 @@ package residence
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/scope"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 

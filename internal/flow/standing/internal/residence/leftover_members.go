@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/scope"
 )
 
 // LeftoverMembersMs is how long a restarted coordinator lists members that died with its cluster. It loads them from

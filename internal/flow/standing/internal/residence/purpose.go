@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/scope"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/scope"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 

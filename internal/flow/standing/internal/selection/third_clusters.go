@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
 )
 
 // DeselectGroupsOfThirdClusters keeps each flow from judging the groups that it does not protect, because they live elsewhere. The
