@@ -215,7 +215,8 @@ func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation
 	if translation.isCertain() && translation.Untranslatable {
 		return assessUntranslatable(row, translation.MaxTargetOffset)
 	}
-	if !translation.Known && row.TargetOffset().Known() && standing.ChainOf(row).Checkpoint.BehindTask == tristate.Yes && Predict(row).Outcome == finding.OutcomeResumes {
+	isBehindTask := standing.ChainOf(row).Checkpoint.BehindTask == tristate.Yes
+	if !translation.Known && row.TargetOffset().Known() && isBehindTask && Predict(row).Outcome == finding.OutcomeResumes {
 		return okAt(finding.StageCheckpoints, "probably older than the task's offset syncs; the offset on "+row.Flow.Target+" skips no records")
 	}
 	return assessFirstCheckpoint(row, translation)

@@ -295,5 +295,6 @@ func isLeftUncommitted(row flow.GroupPartition, targetOffset int64) bool {
 // for the diagnosis before a move, whose plan deals with such an offset and which every error would hold up.
 func SkipsAtHome(row flow.GroupPartition) bool {
 	f := row.Flow
-	return Predict(row).Outcome == finding.OutcomeSkipsRecords && standing.GroupOf(f, row.Group).IsSurelyOnSource() && !standing.ScopeOf(f.Model).IsForMove
+	staysOnSource := standing.GroupOf(f, row.Group).IsSurelyOnSource() && !standing.ScopeOf(f.Model).IsForMove
+	return Predict(row).Outcome == finding.OutcomeSkipsRecords && staysOnSource
 }

@@ -232,7 +232,8 @@ func onlyAppearsRecreated(cause, effect *candidate) bool {
 }
 
 func hasForgottenCheckpoint(row flow.GroupPartition) bool {
-	return standing.ChainOf(row).Commit.Forgotten == tristate.Yes && !standing.ScopeOf(row.Flow.Model).IsForMove // a move keeps the obstacle that operators accept by its ID
+	isForgotten := standing.ChainOf(row).Commit.Forgotten == tristate.Yes
+	return isForgotten && !standing.ScopeOf(row.Flow.Model).IsForMove // a move keeps the obstacle that operators accept by its ID
 }
 
 func lacksCheckpoint(row flow.GroupPartition) bool { return !row.Checkpoint().Known() }

@@ -38,7 +38,8 @@ func For(d *causes.Diagnosis, r *finding.Report, waits bool) []flow.RecheckReque
 func leftoverMemberRechecks(model *flow.Model) []flow.RecheckRequest {
 	// Waiting for members to expire would not answer which cluster is production, and would delay the report of a crash.
 	isInQuestion := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return standing.Of(f).Departure.IsStopInQuestion() })
-	if isPolling := model.LagHistory != nil; !standing.ScopeOf(model).DisregardsMembers || !standing.ScopeOf(model).IsWholeDiagnosis || isPolling || isInQuestion {
+	scope := standing.ScopeOf(model)
+	if isPolling := model.LagHistory != nil; !scope.DisregardsMembers || !scope.IsWholeDiagnosis || isPolling || isInQuestion {
 		return nil
 	}
 	return []flow.RecheckRequest{{AfterMs: standing.LeftoverMembersMs}}

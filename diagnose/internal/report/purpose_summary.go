@@ -21,7 +21,8 @@ import (
 func unjudgedOffsets(diagnosed causes.Flow, groups []finding.GroupOutcome) finding.UnjudgedReason {
 	f := diagnosed.Flow
 	hasGroup := slices.ContainsFunc(groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
-	if hasGroup || standing.Of(f).Departure.Stop == standing.Retired || standing.Of(f).Role == standing.ForFailback || standing.ScopeOf(f.Model).IsForMove || !standing.ScopeOf(f.Model).IsWholeDiagnosis {
+	stands, scope := standing.Of(f), standing.ScopeOf(f.Model)
+	if hasGroup || stands.Departure.Stop == standing.Retired || stands.Role == standing.ForFailback || scope.IsForMove || !scope.IsWholeDiagnosis {
 		return finding.OffsetsAreJudged
 	}
 	switch p := standing.Of(f).Purpose; {

@@ -33,7 +33,8 @@ func summarize(d *causes.Diagnosis, b *body, a *answer.Answer) finding.Summary {
 		NotRead:              append(unreadOptionalFacts(model), describeFittingGaps(model, b)...),
 	}
 	summarizeOutcomes(s, model, b, model.MaxDuplicates())
-	nameExclusions(s, b, topicsExcludedOnPurpose(model), lists.FlatMap(model.Flows, func(f *flow.Flow) []string { return standing.RosterOf(f).Excluded }))
+	excludedGroups := lists.FlatMap(model.Flows, func(f *flow.Flow) []string { return standing.RosterOf(f).Excluded })
+	nameExclusions(s, b, topicsExcludedOnPurpose(model), excludedGroups)
 	namePossibleLoss(s, model, b)
 	nameUnreadDoubts(s, model, b)
 	nameFlowPurposes(s, model, b)

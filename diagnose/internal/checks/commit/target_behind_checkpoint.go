@@ -36,10 +36,11 @@ type overdueCommit struct{ row flow.GroupPartition }
 
 func (p overdueCommit) Finding() *finding.Finding {
 	row, f, checkpoint := p.row, p.row.Flow, p.row.Checkpoint().OrZero()
+	waited := finding.FormatAge(f.Model.SnapshotEndMs - standing.ChainOf(row).Commit.WaitsSince)
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%[4]s, although MirrorMaker 2 should have committed "+
 			"checkpoint offset %[1]d of %[5]s-%[6]d there %[2]s ago. No member on %[3]s blocks the commit",
-			checkpoint.Downstream, finding.FormatAge(f.Model.SnapshotEndMs-standing.ChainOf(row).Commit.WaitsSince), f.Target, describeUnchangedOffset(row), row.Topic, row.Part),
+			checkpoint.Downstream, waited, f.Target, describeUnchangedOffset(row), row.Topic, row.Part),
 		Consequence: "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
 			"no offset.",
 	}

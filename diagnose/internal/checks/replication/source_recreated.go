@@ -49,7 +49,8 @@ var provenTopicsCache flow.Cache[map[string]bool]
 func topicsWithProvenVictim(f *flow.Flow) map[string]bool {
 	topics := map[string]bool{}
 	for _, row := range f.GroupPartitions {
-		if missing, _ := row.MissingAfterRecreation(); missing != nil && row.PassesCheckpointFilters().ValueOr(true) && standing.RowOf(row).Progress != standing.Moved {
+		needsRecords := row.PassesCheckpointFilters().ValueOr(true) && standing.RowOf(row).Progress != standing.Moved
+		if missing, _ := row.MissingAfterRecreation(); missing != nil && needsRecords {
 			topics[row.Topic] = true
 		}
 	}

@@ -70,7 +70,8 @@ func awaitsDiscovery(row flow.GroupPartition) bool {
 // needsCheckpoints includes a group that has nothing outstanding, since it may consume again. A move sets the offsets itself.
 func needsCheckpoints(row flow.GroupPartition) bool {
 	f := row.Flow
-	isMeantToRun := standing.Of(f).Judged == standing.ByOffsets && !standing.ScopeOf(f.Model).IsForMove && !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
+	isForOffsets := standing.Of(f).Judged == standing.ByOffsets && !standing.ScopeOf(f.Model).IsForMove
+	isMeantToRun := isForOffsets && !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
 	hasLeft := row.ActiveOnTarget() || standing.RowOf(row).Progress != standing.Stayed
 	return isMeantToRun && row.KnownToPassCheckpointFilters() && !hasLeft && !offsetbounds.KeepsUp(row)
 }
