@@ -9,7 +9,7 @@ import (
 func TestUncheckedReplication(t *testing.T) {
 	for name, c := range map[string]struct {
 		stage        finding.Stage
-		status       string
+		status       finding.StageState
 		ranAllChecks bool
 		want         outcome
 	}{
