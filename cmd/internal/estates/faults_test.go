@@ -33,7 +33,7 @@ var deliberateFaults = []fault{
 		"return 2*f.CheckpointRound().Ms() + DeadlineMarginMs", "return f.CheckpointRound().Ms() / 4",
 	},
 	{
-		"a cause marks groups that it does not harm", "diagnose/internal/causes/rows.go",
+		"a cause marks groups that it does not harm", "diagnose/internal/causes/row_cause.go",
 		"own[k] = append(own[k], x)",
 		"for _, row := range f.GroupPartitions { k = check.KeyOfRow(row); own[k] = append(own[k], x) }",
 	},
