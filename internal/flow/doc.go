@@ -7,8 +7,8 @@
 //
 //   - offsetbounds: where on the target does a committed offset belong?
 //   - activity: does MirrorMaker 2 run, and does each partition advance?
-//   - residence: where does a group live?
-//   - selection: which groups and partitions does a run judge?
+//   - standing: what is a flow for, where does a group live, and which of its links is late?
+//   - loops: do records come back to where they began?
 //
 // What only explains a symptom is in diagnose/internal/clues. The release and the recreation of a topic are inferred
 // here, because they decide what offset syncs and checkpoints mean.

@@ -11,7 +11,7 @@ type Declaration struct {
 	Code     Code         // set by declare
 	Slug     slugs.Slug   // readable name of the code, such as "cluster-unreachable"
 	Slugs    []slugs.Slug // names of more specific rules that share this code; each belongs to exactly one code
-	Severity Severity     // a default, which a finding may override
+	Severity Severity     // a default, which a finding may override; it rises to that of the gravest finding that it explains
 	Stage    Stage
 	Title    string // about 60 characters at most, so that a headline fits on one line
 

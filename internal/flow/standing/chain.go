@@ -23,11 +23,11 @@ type (
 )
 
 const (
-	Renewed = links.Renewed
-	Waiting = links.Waiting
-	Late    = links.Late
-	Off     = links.Off
-	Unknown = links.Unknown
+	Renewed = links.Renewed // nothing is outstanding
+	Waiting = links.Waiting // work is outstanding, and its deadline has not passed
+	Late    = links.Late    // it has passed without an excuse; for a checkpoint, only two snapshots show that
+	Off     = links.Off     // MirrorMaker 2 will not renew the link as things are
+	Unknown = links.Unknown // a fact that would decide is lacking; Link.IsOverdue says whether it may be Late
 )
 
 // Stages names the links, in the order of MirrorMaker 2's steps.

@@ -8,6 +8,8 @@
 //   - ChainOf: the four links by which its offset gets there. JobsOf says the same for the whole flow, and DeadlinesOf how long
 //     each step may take.
 //
+// Ask Row.Progress whether an offset on the target is the group's own, and Group.Move how sure it is that the whole group has gone.
+//
 // A diagnosis calls Prepare and Narrow before it asks. Other commands ask of a model as flow.NewModel returns it.
 //
 // The reasoning is in the packages below internal, so that nothing else can put its parts together to a second answer.

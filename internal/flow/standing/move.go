@@ -20,7 +20,7 @@ const (
 	// MoveInferred is MoveInQuestion, where the operator ignores that question.
 	MoveInferred
 	// MoveAccepted means that the operator has declared it or has taken the group out of the flow, or that the group has never run
-	// on the source.
+	// on the source, where the opposite flow has committed its offsets.
 	MoveAccepted
 	// MoveRecorded means that the history has it, and the clusters do not contradict that.
 	MoveRecorded
