@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -34,12 +35,29 @@ type sharedTopic struct {
 
 func findSharedTopic(f *flow.Flow) check.Problem {
 	rewound := lists.Filter(f.Syncs.OrZero().Partitions, func(p snapshot.PartitionSyncs) bool {
-		return p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters && !isWrittenBySeveralConnectors(f, p.Topic)
+		return p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters && !isWrittenBySeveralConnectors(f, p.Topic) && !isHistory(f, p)
 	})
 	if rewound == nil {
 		return nil
 	}
 	return sharedTopic{f, rewound}
+}
+
+// isHistory reports whether one writer has gone on alone since the last rewind, and no group's offset rests on what came before.
+// A second one that still ran would have written an offset sync for every offset.lag.max of those records.
+func isHistory(f *flow.Flow, p snapshot.PartitionSyncs) bool {
+	const leastSyncsMissed = 3
+	if p.LastRewind == nil {
+		return false
+	}
+	last := p.LastRewind.After
+	lagMax, _ := f.OffsetLagMax()
+	hasGoneOnAlone := p.Newest.Upstream-last.Upstream > leastSyncsMissed*max(lagMax, flow.DefaultOffsetLagMax) &&
+		p.Newest.Time-last.Time >= activity.MaxTransientStateMs
+	return hasGoneOnAlone && !slices.ContainsFunc(f.GroupsOnPartition(p.Topic, p.Partition), func(row flow.GroupPartition) bool {
+		r, _ := LastSyncRewind(row)
+		return IsGroupAffectedBySyncRewind(row, r)
+	})
 }
 
 // isWrittenBySeveralConnectors reports whether the flow's own connectors explain the alternating offset syncs of a topic.
