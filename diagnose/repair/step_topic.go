@@ -9,10 +9,12 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/resources"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -288,4 +290,12 @@ func SetBrokerConfigStep(c *flow.Cluster, key string, was, value any) ManualStep
 		Interrupts: []string{"one broker of " + c.Alias + " at a time"},
 		Undo:       fmt.Sprintf("set it back to %v and restart the brokers one at a time", was),
 	}
+}
+
+// StopCopyingSettingsStep adds topic settings to config.properties.exclude of the connector that replicates a topic.
+func StopCopyingSettingsStep(f *flow.Flow, sourceTopic string, keys []string) Step {
+	own := f.SourceConnectorsOf(sourceTopic)[0]
+	list := resources.ExcludedSettings(own.EffectiveConfigs().Source, f.PossibleReleases().Version)
+	excluded := append(mm2.SplitList(list.Value), lists.Map(keys, LiteralPattern)...)
+	return OnConnector(f, own, SetSourceConnectorConfigStep(own, list.Key, strings.Join(excluded, ", ")))
 }

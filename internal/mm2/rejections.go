@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Rejection is the reason why a record, or the topic for it, did not get onto the target.
@@ -62,6 +63,20 @@ func RejectedRecordSize(text string) (bytes int64, ok bool) {
 	}
 	bytes, err := strconv.ParseInt(m[1], 10, 64)
 	return bytes, err == nil
+}
+
+var timestampOutOfRange = lazy.MustCompile(`Timestamp (\d{1,18}) of message with offset \d+ is out of range\. The timestamp should be within \[(-?\d{1,18}),`)
+
+// IsRejectedAsTooOld says whether a broker has refused a timestamp below its window, and not above it. It is unknown if the text lacks
+// the numbers.
+func IsRejectedAsTooOld(text string) tristate.Value {
+	m := timestampOutOfRange.FindStringSubmatch(text)
+	if m == nil {
+		return tristate.Unknown
+	}
+	timestamp, _ := strconv.ParseInt(m[1], 10, 64) // 18 digits always fit
+	earliest, _ := strconv.ParseInt(m[2], 10, 64)
+	return tristate.Of(timestamp < earliest)
 }
 
 var partitionRequiringKey = lazy.MustCompile(`without key in topic partition ([\w.-]+)-\d+\b`)

@@ -233,21 +233,6 @@ func (r rejectedRecords) wasCompressedOnSource() bool {
 	return r.rejection == mm2.TooLarge && r.knowsTopics()
 }
 
-func widenTimestampWindowFix(r rejectedRecords) []repair.Fix {
-	keys := []string{"message.timestamp.before.max.ms", "message.timestamp.after.max.ms"} // KIP-937, 3.6.0
-	if v := r.flow.Dst.BrokerRelease(); !v.IsZero() && v.Before(3, 6, 0) {
-		keys = []string{"message.timestamp.difference.max.ms"}
-	}
-	unlimited := func(prefix string) (settings finding.NamedValues) {
-		for _, key := range keys {
-			settings = append(settings, snapshot.NameValue{Name: prefix + key, Value: int64(math.MaxInt64)})
-		}
-		return settings
-	}
-	text := "Let the target accept these timestamps, and check that its retention.ms keeps records of that age."
-	return fixThenRestart(r.flow, text, raiseTargetLimitSteps(r, unlimited(""), unlimited("log."))...)
-}
-
 // stopCompactionFix returns a fix that turns off compaction for the target topic that rejected a record without a key.
 // It changes only the topic that the error names, because other topics must stay compacted.
 func stopCompactionFix(r rejectedRecords) []repair.Fix {

@@ -3,7 +3,6 @@ package worker
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
@@ -127,17 +126,13 @@ func (p UnmetNeed) leaveOutSettings() []repair.Fix {
 	}
 	own := f.SourceConnectorsOf(r.SourceTopic)[0]
 	list := resources.ExcludedSettings(own.EffectiveConfigs().Source, f.PossibleReleases().Version)
-	excluded := mm2.SplitList(list.Value)
-	for _, e := range p.settings() {
-		excluded = append(excluded, repair.LiteralPattern(e.Key))
-	}
 	text := "Add the setting to " + list.Key + " and keep its present entries" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 0, 0) {
 		text = "Create the topic yourself: this release ignores config.properties.exclude for new topics."
 		return repair.KafkaFix(text, wait, p.createTopic(), p.restart())
 	}
-	exclude := repair.SetSourceConnectorConfigStep(own, list.Key, strings.Join(excluded, ", "))
-	return repair.MM2Fix(text, wait, repair.OnConnector(f, own, exclude))
+	keys := lists.Map(p.settings(), func(e snapshot.ConfigEntry) string { return e.Key })
+	return repair.MM2Fix(text, wait, repair.StopCopyingSettingsStep(f, r.SourceTopic, keys))
 }
 
 func decidesWhatIsKept(e snapshot.ConfigEntry) bool {
