@@ -174,6 +174,14 @@ func (f *Flow) OffsetFlushIntervalMs() int64 {
 	return cmp.Or(f.nonNegativeSetting(WorkerComponent, mm2.KeyFlushInterval, 0), 60_000)
 }
 
+// KeyRebalanceDelay is how long Connect keeps the work of a worker that has left, in case it returns (KIP-415, 2.3.0). A worker that
+// joins in its place idles meanwhile.
+const KeyRebalanceDelay = "scheduled.rebalance.max.delay.ms"
+
+func (f *Flow) RebalanceDelayMs() int64 {
+	return f.nonNegativeSetting(WorkerComponent, KeyRebalanceDelay, 5*60_000)
+}
+
 // ConfigOrigin describes where a setting comes from, such as "file:line" or "default".
 func ConfigOrigin(e snapshot.ConfigEntry) string {
 	switch {

@@ -32,7 +32,7 @@ func findBugFacts(f *flow.Flow) bugs.FlowFacts {
 	x.SyncGroupOffsets = boolSetting(f, flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	x.ToleratesErrors = f.SettingEquals(flow.SourceConnectorClass, "errors.tolerance", "all")
 	x.ExactlyOnce = f.SettingEquals(flow.WorkerComponent, "exactly.once.source.support", "enabled")
-	x.NoRebalanceDelay = f.SettingEquals(flow.WorkerComponent, "scheduled.rebalance.max.delay.ms", "0")
+	x.NoRebalanceDelay = f.SettingEquals(flow.WorkerComponent, flow.KeyRebalanceDelay, "0")
 	x.PolicyClass = stringSetting(f, flow.SourceConnectorClass, "replication.policy.class")
 	x.OffsetLagMax = intSetting(f, flow.SourceConnectorClass, "offset.lag.max")
 	if !f.Settings().IsUnknown() {

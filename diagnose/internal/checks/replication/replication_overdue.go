@@ -94,6 +94,8 @@ func (p overdueBacklog) findCause(taskStart int64) overdueCause {
 	switch {
 	case wasNeverReplicated && lacksResetPolicy(p.row):
 		return causeNoResetPolicy
+	case activity.PendingReassignment(f, p.idleMs) != nil:
+		return causeWorkerLeft
 	case mayAwaitItsTurn(f, p.idleMs):
 		return causeMayAwaitItsTurn
 	case wasNeverReplicated && isLatest:
@@ -147,6 +149,7 @@ const (
 	causeNoResetPolicy      overdueCause = "no reset policy"
 	causeMayAwaitItsTurn    overdueCause = "may await its turn"
 	causeProbablyUnassigned overdueCause = "probably unassigned"
+	causeWorkerLeft         overdueCause = "awaits reassignment"
 )
 
 type overdueBacklog struct {
@@ -188,6 +191,8 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		fd.Title = "A partition of {topic} is not being replicated"
 		fd.Cause += ". The partition has stalled, or is waiting while the connector catches up on other partitions"
 		fd.Consequence = "If you fail over now, the unreplicated records are missing on " + f.Target + "."
+	case causeWorkerLeft:
+		describeReassignment(fd, f, activity.PendingReassignment(f, p.idleMs))
 	case causeProbablyUnassigned:
 		fd.Cause += ". The source tasks are older than the partition's first record, so probably no task is assigned " +
 			"to it (MM2D-124)"
@@ -200,6 +205,8 @@ func (p overdueBacklog) Finding() *finding.Finding {
 func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	switch p.cause {
+	case causeWorkerLeft:
+		return awaitReassignmentFix(f, activity.PendingReassignment(f, p.idleMs))
 	case causeProbablyUnassigned:
 		return assignNewPartitionsFix(f)
 	case causeStartsAtLatest:
