@@ -1,6 +1,7 @@
 package mm2log
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
@@ -67,8 +68,14 @@ const (
 	namesSubject
 )
 
+// connectorOfLine has the messages that name no task, because a thread of the admin client logs them.
+var connectorOfLine = map[string]string{
+	mm2.LineTargetGroupActive: flow.CheckpointConnectorClass,
+	mm2.LineCommitRefused:     flow.CheckpointConnectorClass,
+}
+
 func (s Symptom) concernOf(x snapshot.LogError) concern {
-	loggedBy := clues.ConnectorOfTask(s.Flow, x.Task)
+	loggedBy := cmp.Or(clues.ConnectorOfTask(s.Flow, x.Task), connectorOfLine[x.Kind])
 	isOfOtherConnector := loggedBy == flow.HeartbeatConnectorClass || loggedBy != "" && s.Connector != "" && loggedBy != s.Connector
 	namesOther := x.Group != "" || x.Topic != "" && !s.Flow.IsKafkaOrMM2InternalTopic(x.Topic)
 	switch {
