@@ -299,6 +299,11 @@ func LastActivityNote(f *flow.Flow) string {
 	return fmt.Sprintf(" (its last activity was %s ago: %s)", finding.FormatAge(f.Model.SnapshotEndMs-s.At), finding.MM2ActivityLabel(s.What))
 }
 
+// MayBeInCleanRestart reports whether MirrorMaker 2 has released its tasks, and still has time to take them up again.
+func MayBeInCleanRestart(f *flow.Flow) bool {
+	return StatusOf(f).Process == LivenessSuspect && hasJustShutDown(f)
+}
+
 // hasJustShutDown reports whether a worker has released its tasks, which a crash does not, no longer ago than a restart takes.
 func hasJustShutDown(f *flow.Flow) bool {
 	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {

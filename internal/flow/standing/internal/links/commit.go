@@ -6,6 +6,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/scope"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -46,6 +48,8 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 	switch {
 	case IsLeftToRest(row) && !scope.Of(f.Model).IsForMove: // a move keeps the obstacle that operators accept by its ID
 		return Link{State: Off}
+	case mayOnlyBeRestarting(f) && waitedMs > commitDeadlineMs(f): // the stop has a deadline of its own
+		return inDoubt("MirrorMaker 2 has shut down, and commits nothing until it is back")
 	case hasStayedUncommitted(row) && !AwaitsFirstCommit(f):
 		return Link{State: Late}
 	case hasJustReachedLoadedSync(row):
@@ -57,6 +61,11 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 	}
 	return inDoubt("MirrorMaker 2's commit is overdue; --observe 1m shows whether the group has just stopped on " + f.Target +
 		", a task has just started, or group offset sync is not running, as in MM2D-304")
+}
+
+// mayOnlyBeRestarting is false beside groups that run on the target: the stop may then be part of a failover.
+func mayOnlyBeRestarting(f *flow.Flow) bool {
+	return activity.MayBeInCleanRestart(f) && residence.DepartureOf(f).Move == nil
 }
 
 // judgeCommitWithoutSettings allows for the default, by which group offset sync is off. So one round without any commit is already
