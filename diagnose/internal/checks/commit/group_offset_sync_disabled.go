@@ -58,11 +58,12 @@ func neededCheckpointUnknownReason(model *flow.Model, s flow.CheckSubject) *snap
 	return flow.CheckpointUnknownReason(model, s)
 }
 
-// awaitsFirstCheckpoint reports whether a group is assigned to a checkpoint task, but has no known checkpoint and no
-// target offset yet. While group offset sync is disabled, such a group will not get a target offset.
+// awaitsFirstCheckpoint reports whether a group is or will be assigned to a checkpoint task, but has no known checkpoint and no
+// target offset yet. While group offset sync is disabled, no wait gives such a group a target offset.
 func awaitsFirstCheckpoint(row flow.GroupPartition) bool {
 	isAssigned := row.IsAssignedToCheckpointTask().ValueOr(row.Flow.Model.IsFromPaste())
-	return isAssigned && !row.Checkpoint().Known() && row.TargetOffset().Absent() && row.SourceOffset().ValueOr(-1) >= 0
+	willBeAssigned := standing.DiscoveryOf(row.Flow, row.Group) != standing.NotAwaited
+	return (isAssigned || willBeAssigned) && !row.Checkpoint().Known() && row.TargetOffset().Absent() && row.SourceOffset().ValueOr(-1) >= 0
 }
 
 // willFallBehind reports whether the group has a target offset, and may go on consuming on the source. A group without members
