@@ -197,7 +197,8 @@ func (d *DiscoveryResult) resolveAliases() {
 			Slug: slugs.FlowNotFound,
 			Cause: "the target has topics from several " +
 				"sources, and the addresses do not show which one you specified: " + strings.Join(as, ", "),
-			Fix: "Specify the source: --source " + as[0] + "=HOST:PORT",
+			Fix:      "Specify the source: --source " + as[0] + "=HOST:PORT",
+			Observed: []snapshot.NameValue{{Name: snapshot.PossibleSources, Value: strings.Join(as, ", ")}},
 		})
 		d.Flows = nil
 	}

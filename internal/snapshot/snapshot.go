@@ -95,6 +95,9 @@ type UnresolvedFlow struct {
 	Value    string             `json:"value,omitempty"`
 }
 
+// PossibleSources names the value in Observed that is there if several flows fit the addresses, and the user has to choose.
+const PossibleSources = "possible sources"
+
 // NameValue is a name-value pair, used instead of a map to preserve order.
 type NameValue struct {
 	Name  string `json:"name"`

@@ -2,6 +2,7 @@ package connectivity
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -31,13 +32,17 @@ func findUnresolvedFlow(model *flow.Model, s flow.CheckSubject) check.Problem {
 type unresolvedFlow struct{ stored snapshot.UnresolvedFlow }
 
 func (p unresolvedFlow) Finding() *finding.Finding {
-	return &finding.Finding{
+	fd := &finding.Finding{
 		Slug:        p.stored.Slug,
 		Flow:        p.stored.Flow,
 		Cause:       p.stored.Cause,
 		Observed:    finding.NamedValues(p.stored.Observed),
 		Consequence: "The flow was not diagnosed.",
 	}
+	if slices.ContainsFunc(p.stored.Observed, func(v snapshot.NameValue) bool { return v.Name == snapshot.PossibleSources }) {
+		fd.Severity, fd.Kind, fd.Title = finding.Warning, finding.KindQuestion, "Several flows lead to the target"
+	}
+	return fd
 }
 
 func (p unresolvedFlow) Fixes(check.MergedFinding) []repair.Fix {
