@@ -40,6 +40,9 @@ type Progress struct {
 	UnchangedMs int64
 	// WasNeverReplicated is set if the target partition exists, and nothing shows that a record was ever sent to it.
 	WasNeverReplicated bool
+	// AwaitsDiscovery is set if the target lacks the partition, and the connector has not been watched for long enough to find it.
+	// Old timestamps then make AgeMs and State worse than they may be.
+	AwaitsDiscovery bool
 	// HasUnconfirmedGrowth is set if the target's newest records may be those of another producer, and hide a lag.
 	HasUnconfirmedGrowth bool
 
@@ -96,6 +99,7 @@ func Measure(o *Observation, earlier *Progress) Progress {
 	p.Standstill = m.standstill()
 	p.CatchUp = m.catchUp()
 	p.State = m.state()
+	p.AwaitsDiscovery = o.Target.Absent() && p.LastProgressMs == 0 && !o.IsDown && !o.IsRefused && !m.hasStoodStill()
 	p.trend, p.awaitsTurn = m.trend(), m.mayAwaitItsTurn()
 	p.isWorkConfirmed = m.confirmsWork()
 	return p

@@ -4,6 +4,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // MeasureLag returns the replication lag of every partition that the flow replicates, whether or not a group consumes
@@ -33,7 +34,7 @@ func MeasureLag(f *flow.Flow, topics []flow.NamePattern) (out []finding.Partitio
 
 func partitionLag(row flow.GroupPartition) finding.PartitionLag {
 	p := Progress(row)
-	return finding.PartitionLag{
+	out := finding.PartitionLag{
 		Flow:        row.Flow.Name(),
 		Topic:       row.Topic,
 		TargetTopic: row.TargetTopicName,
@@ -44,6 +45,11 @@ func partitionLag(row flow.GroupPartition) finding.PartitionLag {
 		IsStalled:   p.State == lag.Stalled,
 		IsGrowing:   p.State == lag.Growing,
 	}
+	// A command that keeps polling counts from when it first saw a new partition, so that no alert fires before the connector is due.
+	if isPolling := row.Flow.Model.LagHistory != nil; isPolling && p.AwaitsDiscovery && p.Records > 0 {
+		out.AgeMs, out.IsStalled = snapshot.UnknownFact[int64](nil), false
+	}
+	return out
 }
 
 // TotalLag returns the number of unreplicated records in the checked partitions, and how many of those have any.

@@ -2,6 +2,8 @@ package replication
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
@@ -30,7 +32,8 @@ func mayLackTargetTopic(model *flow.Model, s flow.CheckSubject) bool {
 }
 
 // findMissingTargetTopic reports a source topic without a target topic. A new topic is not replicated until the next
-// topic refresh; no API tells a topic's age, so it is estimated from its oldest record.
+// topic refresh; no API tells a topic's age, so it is estimated from its oldest record. That is no proof, since a producer may
+// give a record any timestamp.
 func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 	f := row.Flow
 	source, exists := row.SourceTopic().Value()
@@ -48,10 +51,26 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 		p.cause = connectorStarting
 	case !hasRecords || !standing.DeadlinesOf(f).TopicSearch.FitsIn(p.ageMs):
 		p.cause = notYetDiscovered
+	case !isKnownToBeDue(row):
+		p.cause = ageUnknown
 	default:
 		p.cause = discoveryOverdue
 	}
 	return p
+}
+
+// isKnownToBeDue takes a topic with old timestamps. It reports whether something else shows that MirrorMaker 2 has found the topic,
+// has had the time to, or cannot create it.
+func isKnownToBeDue(row flow.GroupPartition) bool {
+	f := row.Flow
+	previous, hasPrevious := row.InPreviousSnapshot()
+	wasSeenLongAgo := hasPrevious && previous.SourceTopic().Known() && standing.DeadlinesOf(f).TopicSearch.FitsIn(f.MsSincePreviousSnapshot())
+	isDatedByBroker := f.Src.TopicSetting(row.Topic, flow.KeyTimestampType).OrZero().Value == "LogAppendTime"
+	wasReplicated := len(repair.SourcePartitionsWhere(f, []string{row.Topic}, repair.WasReplicated)) > 0
+	isInLog := slices.ContainsFunc(f.Log.OrZero().Errors, func(x snapshot.LogError) bool { return strings.Contains(x.Text, row.Topic) })
+	hasUnmetNeed := len(walk.Needs(row, steps.ListTopics, steps.CreateTargetTopics).In(walk.Unmet)) > 0
+	hasNeverWorked := f.Syncs.Absent() || f.Syncs.Known() && f.LastSyncTime() == 0 // for any topic, so the age of this one is not why
+	return wasSeenLongAgo || isDatedByBroker || wasReplicated || isInLog || hasUnmetNeed || hasNeverWorked
 }
 
 // topicAgeUnknownReason returns why it is unknown whether MirrorMaker 2 has had time to discover the topic, or nil.
@@ -81,6 +100,7 @@ const (
 	connectorDown
 	connectorStarting
 	notYetDiscovered
+	ageUnknown // only the timestamps of its records suggest that it is overdue
 	discoveryOverdue
 )
 
@@ -113,6 +133,11 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 		}
 		fd.Cause = fmt.Sprintf("the topic is new or empty; MirrorMaker 2 discovers new topics every %d s%s",
 			topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
+	case ageUnknown:
+		fd.Kind, fd.Title = finding.KindTransient, "{topic} {is|are} not on {target}, and may be new"
+		fd.Cause = fmt.Sprintf("MirrorMaker 2 has not created the target topic, and looks for new topics every %d s. The oldest record has a "+
+			"timestamp from %s ago, but its producer has chosen that, so the topic's age is unknown", topicRefreshSeconds(f), finding.FormatAge(p.ageMs))
+		fd.IfUnexplained = walk.Needs(row, steps.ListTopics, steps.CreateTargetTopics).Summary()
 	case discoveryOverdue:
 		age := finding.FormatAge(p.ageMs)
 		fd.Cause = "the source topic has had records for " + age + ", but MirrorMaker 2 has not created the target topic"
@@ -140,7 +165,10 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 			"another name: " + again.Text
 		return []repair.Fix{again}
 	}
-	text := fmt.Sprintf("Check %s for errors about this topic. "+
-		"Correct the error, then restart %s.", words.LogLocation, words.WhatToRestart)
+	opening := "Check"
+	if p.cause == ageUnknown {
+		opening = fmt.Sprintf("If the topic is new, wait for up to %d s. Otherwise check", topicRefreshSeconds(f))
+	}
+	text := fmt.Sprintf("%s %s for errors about this topic. Correct the error, then restart %s.", opening, words.LogLocation, words.WhatToRestart)
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(), repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }
