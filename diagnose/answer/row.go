@@ -64,6 +64,7 @@ const (
 	NotRenewed // their offsets are right until they consume again
 	HasMoved
 	MayHaveMoved // a test on the target, beside an application that is stopped, leaves the same traces
+	NotJudged    // the operator has left the groups out of the verdict
 	IsReset      // retention has passed their offsets, so auto.offset.reset decides on either cluster
 )
 

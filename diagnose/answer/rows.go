@@ -38,6 +38,9 @@ func rowsOf(b Basis) []Row {
 	for _, excluded := range b.SkippedGroups {
 		if excluded.Filter != 0 {
 			row := Row{Case: Case{Flow: excluded.Flow, Effect: NotSynced, Filter: excluded.Filter}, Harm: IsLeftOut, State: Neutral}
+			if excluded.Filter == finding.IgnoreEntryFilter {
+				row.Effect = NotJudged
+			}
 			t.addUnlisted(row, excluded.Examples, excluded.Count-len(excluded.Examples), isListed)
 		}
 	}

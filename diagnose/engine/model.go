@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -76,7 +75,15 @@ func withEmptyState(listed snapshot.Fact[[]snapshot.Group], ids []string) snapsh
 func newModel(s *snapshot.Snapshot, o Options) *flow.Model { return newModelFor(s, o, o.scope()) }
 
 func (o Options) scope() standing.Scope {
-	return standing.Scope{IsForMove: o.IsForMove, IsWholeDiagnosis: o.OnlyCodes == nil}
+	expected, _ := flow.CompilePatterns(o.Expect.Groups) // the settings file has refused an invalid one
+	return standing.Scope{
+		IsForMove:        o.IsForMove,
+		IsWholeDiagnosis: o.OnlyCodes == nil,
+		ReasonToIgnore:   o.ReasonToIgnoreGroup,
+		IsExpected: func(f *flow.Flow, group string) bool {
+			return flow.AnyMatch(expected, group) && o.Expect.Along(f.Source, f.Moves).AppliesToGroup(group)
+		},
+	}
 }
 
 // newModelFor sets the options before anything asks for a flow's purpose, which depends on them.
@@ -87,12 +94,4 @@ func newModelFor(s *snapshot.Snapshot, o Options, scope standing.Scope) *flow.Mo
 	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one
 	standing.Prepare(model, scope)
 	return model
-}
-
-// narrow deselects the groups that no flow is meant to serve, unless the operator expects them.
-func narrow(model *flow.Model, want lint.Expectations) {
-	expected, _ := flow.CompilePatterns(want.Groups) // the settings file has refused an invalid one
-	standing.Narrow(model, func(f *flow.Flow, group string) bool {
-		return flow.AnyMatch(expected, group) && want.Along(f.Source, f.Moves).AppliesToGroup(group)
-	})
 }

@@ -29,6 +29,9 @@ type Options struct {
 	LagHistory *lag.History
 	// AcceptReason, if not nil, returns the user's reason for ignoring a finding, or "" to report it.
 	AcceptReason func(*finding.Finding) string
+	// ReasonToIgnoreGroup, if not nil, returns the user's reason for leaving a group of a flow out of the verdict, or "". It does not
+	// apply to a group that is named or expected, nor before a move.
+	ReasonToIgnoreGroup func(flow, group string) string
 	// SeverityOverride, if not nil, returns the user's severity override for a finding, or 0 to keep the default.
 	SeverityOverride func(*finding.Finding) finding.Severity
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/report"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -30,7 +31,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 // findProblems runs the checks, and links what they find to its causes.
 func findProblems(s *snapshot.Snapshot, o Options) *causes.Problems {
 	model, notes := modelWithoutLeftoverMembers(s, o)
-	narrow(model, o.Expect)
+	standing.Narrow(model)
 	detected := detect.Run(model, o.OnlyCodes, o.Expect)
 	detected.NotChecked = append(detected.NotChecked, notes...)
 	return causes.Explain(model, detected, causes.Overrides{AcceptReason: o.AcceptReason, SeverityOverride: o.SeverityOverride})

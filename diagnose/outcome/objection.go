@@ -16,6 +16,8 @@ const (
 	NoObjection Objection = iota
 	// NotChecked means that the checks which tell a broken flow from a new one could not run.
 	NotChecked
+	// Question means that no offset will come, and that only the operator knows whether the group needs one.
+	Question
 	// Info, Warning and Fault stand for a finding of info, warning or error severity that explains the partition's state.
 	Info
 	Warning
@@ -43,9 +45,11 @@ func (d Decision) Worsen(objection Objection) Decision {
 		return d.with(finding.OutcomeNoOffset, &finding.ResumePoint{Why: d.Assessment.Note, Loss: finding.Loss{Unreplicated: prediction.Unreplicated}})
 	case objection == Fault, objection == FaultOfCommit:
 		return d.withFault()
+	case objection == Question && prediction.Outcome == finding.OutcomeNoOffset && !prediction.LacksRecords():
+		return d.unknownWithoutOffset()
 	case isJudgedByRecords(row) || !prediction.lacksOffsetOrRecords() || d.Assessment.Status == finding.PartitionPending:
 		return d
-	case objection == Warning || prediction.LacksRecords():
+	case objection == Warning || objection == Question || prediction.LacksRecords():
 		resume := prediction.ResumePoint
 		resume.Stalled = d.Assessment.Status == finding.PartitionUnknown
 		return d.with(prediction.Outcome, &resume)

@@ -112,6 +112,7 @@ var effectTexts = map[answer.Effect]string{
 	answer.Undecided:         "unknown",
 	answer.HasMoved:          "has moved",
 	answer.MayHaveMoved:      "appears to have moved",
+	answer.NotJudged:         "not judged",
 	answer.IsReset:           "auto.offset.reset",
 }
 
@@ -240,9 +241,11 @@ var stopLabels = map[finding.Stage]string{
 }
 
 var filterLabels = map[finding.ExcludingFilter]string{
-	finding.DefaultGroupFilter: "default groups.exclude",
-	finding.GroupFilter:        "groups or groups.exclude",
-	finding.TopicFilter:        "topics or topics.exclude",
+	finding.DefaultGroupFilter:   "default groups.exclude",
+	finding.GroupFilter:          "groups or groups.exclude",
+	finding.GroupFilterOfRunning: "running; groups or groups.exclude",
+	finding.TopicFilter:          "topics or topics.exclude",
+	finding.IgnoreEntryFilter:    "ignored in .mm2doctor.yaml",
 }
 
 func (v rowView) wouldResume() bool { return v.State == answer.OK && !v.hasMoved }

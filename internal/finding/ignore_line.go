@@ -11,7 +11,7 @@ import (
 
 // IgnoreEntry is an entry for the ignore list of .mm2doctor.yaml that a fix proposes. Only Rule and Reason are required.
 type IgnoreEntry struct {
-	Rule               string // a code or a slug
+	Rule               string // a code or a slug; empty to leave Group out of the verdict
 	Flow, Group, Topic string
 	OccurredMs         int64 // limits the entry to what has happened by then (Unix ms)
 	Reason             string
@@ -24,7 +24,10 @@ func IgnoreLine(entries ...IgnoreEntry) string {
 }
 
 func (e IgnoreEntry) String() string {
-	fields := []string{"rules: [" + e.Rule + "]"}
+	var fields []string
+	if e.Rule != "" {
+		fields = append(fields, "rules: ["+e.Rule+"]")
+	}
 	for _, name := range [][2]string{{"flow", e.Flow}, {"group", e.Group}, {"topic", e.Topic}} {
 		if key, value := name[0], name[1]; value != "" {
 			fields = append(fields, key+": "+YAMLScalar(value))

@@ -346,7 +346,9 @@ type ExcludingFilter int
 const (
 	DefaultGroupFilter ExcludingFilter = iota + 1 // the default of groups.exclude
 	GroupFilter
+	GroupFilterOfRunning // the same, for groups that have members and consume a replicated topic
 	TopicFilter
+	IgnoreEntryFilter // an ignore entry without rules, which MirrorMaker 2 knows nothing of
 )
 
 // Walk lists the steps that MirrorMaker 2 takes in one flow.

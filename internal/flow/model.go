@@ -75,6 +75,7 @@ type Flow struct {
 	ReturnedPartitions []ReturnedPartition // their offsets in topics that came from the target
 	GroupsOfTarget     []string            // selected groups that are not diagnosed here, because they live on the target
 	GroupsOfBoth       []string            // likewise, because they run on both clusters by design
+	IgnoredGroups      map[string]string   // the operator's reason for each group that is left out of the verdict
 	SkippedGroups      []finding.SkippedGroups
 	GroupPatterns      []NamePattern // the values of --group
 	SelectedByFlag     struct{ Groups, Topics bool }

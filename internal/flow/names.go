@@ -79,7 +79,10 @@ func (f *Flow) IsKafkaOrMM2InternalTopic(topic string) bool {
 var groupMatcherCache Cache[func(string) bool]
 
 func (f *Flow) IsGroupSelected(group string) bool {
-	return len(f.GroupPatterns) == 0 || groupMatcherCache.PerFlow(f, groupMatcher)(group)
+	if len(f.GroupPatterns) == 0 {
+		return f.IgnoredGroups[group] == ""
+	}
+	return groupMatcherCache.PerFlow(f, groupMatcher)(group)
 }
 
 func groupMatcher(f *Flow) func(string) bool { return MatcherOfAny(f.GroupPatterns) }

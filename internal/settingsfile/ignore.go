@@ -12,7 +12,7 @@ import (
 // IgnoreEntry is an entry of the "ignore" list. Path, Key, Flow, Group and Topic are glob patterns; an empty pattern matches
 // everything.
 type IgnoreEntry struct {
-	Rules           []FindingSelector
+	Rules           []FindingSelector // empty in an entry that leaves whole groups out of the verdict
 	Path, Key, Flow string
 	Group, Topic    string // Topic is the name on the flow's source
 	Reason          string
@@ -92,8 +92,13 @@ func (p parser) parseIgnore(s *Settings, n *confdoc.Node) error {
 			}
 		}
 		switch {
-		case len(e.Rules) == 0:
-			return p.fail(item, "the entry has no rules", "add rules: with a code or slug")
+		case len(e.Rules) == 0 && e.Group == "":
+			return p.fail(item, "the entry has no rules", "add rules: with a code or slug, or group: to leave groups out of the verdict")
+		case len(e.Rules) == 0 && (e.Path != "" || e.Key != "" || e.Topic != "" || e.BeforeMs > 0):
+			return p.fail(item, "an entry without rules leaves out whole groups", "add rules:, or keep only group, flow, reason and expires")
+		case len(e.Rules) == 0 && strings.Trim(e.Group, "*?") == "":
+			return p.fail(item, fmt.Sprintf("group: %q without rules would leave every group out of the verdict", e.Group),
+				"name the groups, as in ci-*; for a flow whose groups need no offsets, set purpose: records")
 		case e.Reason == "":
 			return p.fail(item, "the entry has no reason", "add reason: to explain why this is accepted")
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // Fault is one case of a finding on the clusters. A name is empty if the fault is not about one flow, group or topic.
@@ -25,6 +26,14 @@ func (e *IgnoreEntry) Covers(f Fault, now time.Time) bool {
 	isAboutFiles := e.Path != "" || e.Key != ""
 	return slices.ContainsFunc(e.Rules, selects) && !isAboutFiles && !e.HasExpired(now.UTC().Format(time.DateOnly)) &&
 		e.CoversTime(f.OccurredMs) && e.CoversNames(f.Flow, f.Group, f.Topic)
+}
+
+// ReasonToIgnoreGroup returns the reason of the first entry without rules that names a group of a flow, or "". today is YYYY-MM-DD.
+func (s *Settings) ReasonToIgnoreGroup(flow, group, today string) string {
+	entry, _ := lists.Find(s.Ignore, func(e IgnoreEntry) bool {
+		return len(e.Rules) == 0 && !e.HasExpired(today) && e.CoversNames(flow, group, "")
+	})
+	return entry.Reason
 }
 
 // CoversNames reports whether the entry's flow, group and topic match. An entry that names a group or a topic, even by "*", does not cover

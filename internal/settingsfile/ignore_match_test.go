@@ -61,3 +61,35 @@ func TestScopeOfAnEntryIsOnePattern(t *testing.T) {
 		}
 	}
 }
+
+func TestEntryWithoutRulesLeavesOutGroups(t *testing.T) {
+	for fields, want := range map[string]string{
+		"group: ci-*":                      "r",
+		"group: ci-*, flow: 'a:b'":         "r",
+		"group: ci-*, flow: b->a":          "",
+		"group: ci-*, expires: 2027-03-30": "",
+		"group: debug-*":                   "",
+		"group: ci-*, rules: [MM2D-206]":   "",
+	} {
+		s, err := Parse("s.yaml", []byte("ignore: [{reason: r, "+fields+"}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := s.ReasonToIgnoreGroup("a->b", "ci-17", "2027-03-31"); got != want {
+			t.Errorf("%s: got %q, want %q", fields, got, want)
+		}
+	}
+}
+
+func TestEntryWithoutRulesMustNameGroups(t *testing.T) {
+	for fields, want := range map[string]string{
+		"flow: a->b":                 "the entry has no rules",
+		"group: '*'":                 "would leave every group out",
+		"group: '?*'":                "would leave every group out",
+		"group: ci-*, topic: orders": "leaves out whole groups",
+	} {
+		if _, err := Parse("s.yaml", []byte("ignore: [{reason: r, "+fields+"}]")); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", fields, err, want)
+		}
+	}
+}

@@ -38,6 +38,7 @@ func (o *Options) applySettings(opts *engine.Options) error {
 		x.Sources = append(x.Sources, suppress.LintedFile{Name: name, Path: output.RelativePath(filepath.Dir(o.SettingsPath()), name)})
 	}
 	opts.AcceptReason, opts.SeverityOverride = suppress.SuppressionReasonFunc(x), s.SeverityOverride
+	opts.ReasonToIgnoreGroup = func(flow, group string) string { return s.ReasonToIgnoreGroup(flow, group, x.Today) }
 	opts.Expect = cli.Expectations(s, o.Streams.Err)
 	return nil
 }

@@ -133,6 +133,8 @@ func objectionTo(r ruling, a outcome.Assessment, cause *candidate) outcome.Objec
 		return outcome.NoObjection
 	case cause.finding.Severity == finding.Info:
 		return outcome.Info
+	case cause.finding.Severity == finding.Warning && asksIfOffsetIsNeeded(cause.finding):
+		return outcome.Question
 	case cause.finding.Severity == finding.Warning:
 		return outcome.Warning
 	case cause.finding.Code == codes.StreamsStateMissing:

@@ -1,6 +1,8 @@
 package standing
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
 )
@@ -19,7 +21,10 @@ type Group struct {
 	HasUnclearHome bool
 	// RunsOnBothByDesign is set if it has a life of its own on each cluster, and so never fails over.
 	RunsOnBothByDesign bool
-	Elsewhere          Elsewhere
+	// MayBeOneOff is set if nobody may ever start it again: it is stopped, is neither named nor expected, and has never had a
+	// checkpoint or an offset on the target. A job that runs once a month looks the same, so only the operator can tell.
+	MayBeOneOff bool
+	Elsewhere   Elsewhere
 	// UnreadHomes has the standbys of the source whose groups were not read, if it may have moved there.
 	UnreadHomes []string
 
@@ -48,11 +53,25 @@ func judgeGroup(f *flow.Flow, id string) Group {
 		MayLiveOnSource:         residence.MayLiveOnSource(f, id),
 		HasUnclearHome:          residence.HasUnclearHome(f, id),
 		RunsOnBothByDesign:      residence.RunsOnBothByDesign(f, id),
+		MayBeOneOff:             mayBeOneOff(f, id),
 		Elsewhere:               residence.ElsewhereOf(f, id),
 		UnreadHomes:             residence.UnreadHomes(f, id),
 		isResident:              residence.IsResident(f, id, false),
 		isResidentWithoutSource: residence.IsResident(f, id, true),
 	}
+}
+
+func mayBeOneOff(f *flow.Flow, id string) bool {
+	onSource, onTarget := flow.LookupGroup(f.Src, id).OrZero(), flow.LookupGroup(f.Dst, id)
+	isStopped := onSource.State.Known() && !f.Src.GroupHasMembers(id)
+	if !isStopped || !onTarget.Absent() || !ScopeOf(f.Model).MayDoWithout(f, id) || f.Model.IsFromPaste() {
+		return false
+	}
+	rows := f.SourceRowsOf(id)
+	return len(rows) > 0 && !slices.ContainsFunc(rows, func(row flow.GroupPartition) bool {
+		_, hasAdvanced := row.PreviousSourceOffset()
+		return hasAdvanced || !row.Checkpoint().Absent()
+	})
 }
 
 // Upkeep says who looks after a group's offsets on the target while group offset sync does not.

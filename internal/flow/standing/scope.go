@@ -22,10 +22,10 @@ func Prepare(model *flow.Model, s Scope) {
 
 // Narrow takes a prepared model. In a whole diagnosis, it deselects the group partitions that a flow is not meant to protect,
 // unless the operator expects it to.
-func Narrow(model *flow.Model, isExpected func(f *flow.Flow, group string) bool) {
+func Narrow(model *flow.Model) {
 	if ScopeOf(model).IsWholeDiagnosis {
 		selection.DeselectGroupsOfThirdClusters(model)
-		residence.ApplyPurposes(model, isExpected)
+		residence.ApplyPurposes(model, ScopeOf(model).Expects)
 	}
 }
 

@@ -78,7 +78,7 @@ func (s *situation) flow() *flow.Flow {
 		model.IgnoreReason = func(finding.Slug, string, finding.Subject) string { return "accepted" }
 	}
 	standing.Prepare(model, standing.Scope{IsWholeDiagnosis: true})
-	standing.Narrow(model, func(*flow.Flow, string) bool { return false })
+	standing.Narrow(model)
 	return model.Flows[0]
 }
 

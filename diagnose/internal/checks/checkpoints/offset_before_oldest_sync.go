@@ -71,6 +71,9 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	if wasTranslated && skipsNothing && showsOlderSyncsInTask(row, checkpoint) {
 		return nil
 	}
+	if isOneOffWithoutFault(row) {
+		return oneOffGroup{row, translation.OldestSync}
+	}
 	return untranslatableOffset{
 		row:           row,
 		sourceOffset:  sourceOffset,

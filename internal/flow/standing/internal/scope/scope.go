@@ -12,6 +12,21 @@ type Scope struct {
 	IsWholeDiagnosis bool
 	// DisregardsMembers is set if groups are taken for empty, because their members may have died with their cluster.
 	DisregardsMembers bool
+	// IsExpected reports whether the operator requires the flow to protect a group. It may be nil.
+	IsExpected func(f *flow.Flow, group string) bool
+	// ReasonToIgnore returns why the operator leaves a group of a flow out of the verdict, or "". It may be nil.
+	ReasonToIgnore func(flow, group string) string
+}
+
+// Expects is IsExpected, and false if that is nil.
+func (s Scope) Expects(f *flow.Flow, group string) bool {
+	return s.IsExpected != nil && s.IsExpected(f, group)
+}
+
+// MayDoWithout reports whether it is for the operator to say if a group matters: a whole diagnosis is made, no move depends on it,
+// and the group is neither named nor expected.
+func (s Scope) MayDoWithout(f *flow.Flow, group string) bool {
+	return s.IsWholeDiagnosis && !s.IsForMove && !f.SelectedByFlag.Groups && !s.Expects(f, group)
 }
 
 var cache flow.Cache[Scope]

@@ -1,6 +1,7 @@
 package selection
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -8,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing/internal/scope"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -30,12 +32,13 @@ func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	if st != snapshot.Known {
 		return
 	}
+	f.IgnoredGroups = ignoredGroups(f, gs)
 	most := 0
 	for i := range gs {
 		most += len(gs[i].Offsets.ValueOr(nil))
 	}
 	f.GroupPartitions = slices.Grow(f.GroupPartitions, most)
-	var workers, excluded, filtered, departed, foreign, typed, own, uncommitted []string
+	var workers, excluded, filtered, running, departed, foreign, typed, own, uncommitted []string
 	isNamed, isSpelledOut := flow.MatcherOfAny(groups), map[string]bool{}
 	for _, pattern := range groups {
 		isSpelledOut[pattern.Text] = true
@@ -43,7 +46,7 @@ func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	for i := range gs {
 		g := &gs[i]
 		named := len(groups) > 0
-		if named && !isNamed(g.ID) {
+		if named && !isNamed(g.ID) || f.IgnoredGroups[g.ID] != "" {
 			continue
 		}
 		if flow.IsDeadGroupWithoutOffsets(g) || !named && isEndedConsoleConsumer(f, g) {
@@ -75,6 +78,8 @@ func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 				excluded = append(excluded, g.ID)
 			case f.Model.HasThirdCluster() && residence.IsAssignedAway(f, g.ID): // the flows from its new home may well sync it
 				departed = append(departed, g.ID)
+			case runsOnReplicatedTopic(f, g.ID):
+				running = append(running, g.ID)
 			default:
 				filtered = append(filtered, g.ID)
 			}
@@ -98,7 +103,9 @@ func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 		f.SkippedGroups = flow.AppendSkipped(f.SkippedGroups, f, ids, entry)
 	}
 	add(excluded, finding.SkippedGroups{Reason: "excluded by the default groups.exclude", Filter: finding.DefaultGroupFilter})
+	add(running, finding.SkippedGroups{Reason: "running on a replicated topic, but excluded by groups or groups.exclude", Filter: finding.GroupFilterOfRunning})
 	add(filtered, finding.SkippedGroups{Reason: "excluded by groups or groups.exclude", Filter: finding.GroupFilter})
+	add(slices.Collect(maps.Keys(f.IgnoredGroups)), finding.SkippedGroups{Reason: "ignored in .mm2doctor.yaml", Filter: finding.IgnoreEntryFilter})
 	add(departed, groupsOfOtherClusters(f))
 	add(workers, finding.SkippedGroups{Reason: "Connect workers and other non-consumer groups", IsDetail: !isWorkerNamed})
 	add(typed, finding.SkippedGroups{Reason: "share and streams groups, which MirrorMaker 2 does not see"})
@@ -113,6 +120,26 @@ func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	if !isOppositeSelected {
 		add(f.GroupsOfTarget, finding.SkippedGroups{Reason: "groups that live on " + f.Target})
 	}
+}
+
+func runsOnReplicatedTopic(f *flow.Flow, group string) bool {
+	return f.Src.GroupHasMembers(group) && f.ConsumesSourceTopic(group, f.IsReplicatedTopic)
+}
+
+// ignoredGroups returns the operator's reason for each group that is left out of the verdict.
+func ignoredGroups(f *flow.Flow, groups []snapshot.Group) map[string]string {
+	s := scope.Of(f.Model)
+	if s.ReasonToIgnore == nil {
+		return nil
+	}
+	reasons := map[string]string{}
+	for i := range groups {
+		g := &groups[i]
+		if reason := s.ReasonToIgnore(f.Name(), g.ID); reason != "" && s.MayDoWithout(f, g.ID) && !flow.IsDeadGroupWithoutOffsets(g) {
+			reasons[g.ID] = reason
+		}
+	}
+	return reasons
 }
 
 // isEndedConsoleConsumer reports whether a group is what kafka-console-consumer.sh leaves until the broker's next cleanup, as in
@@ -161,7 +188,7 @@ func ExcludedConsumers(f *flow.Flow) (ids []string) {
 	}
 	isReplicated := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedTopic(o.Topic) }
 	for _, g := range f.Src.Groups().OrZero() {
-		if f.IsExcludedByUser(g.ID) && slices.ContainsFunc(g.Offsets.OrZero(), isReplicated) && !residence.HasFinishedMove(f, g.ID) {
+		if f.IsExcludedByUser(g.ID) && f.IsGroupSelected(g.ID) && slices.ContainsFunc(g.Offsets.OrZero(), isReplicated) && !residence.HasFinishedMove(f, g.ID) {
 			ids = append(ids, g.ID)
 		}
 	}

@@ -1,0 +1,71 @@
+package checkpoints
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
+	"github.com/mm2doctor/mm2doctor/internal/shell"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
+)
+
+// isOneOffWithoutFault takes a partition whose offset is below every usable offset sync. It reports whether nobody may need the
+// group, and Kafka's ordinary work explains that: compaction has removed the earlier offset syncs, or a restart has sent records again.
+func isOneOffWithoutFault(row flow.GroupPartition) bool {
+	topic, syncs, offset := row.Flow.Syncs.OrZero(), row.SyncSummary().OrZero(), row.SourceOffset().OrZero()
+	if !standing.GroupOf(row.Flow, row.Group).MayBeOneOff || syncs.DownstreamRewinds > 0 || outcome.Predict(row).LacksRecords() {
+		return false
+	}
+	isCompacted := topic.Start == 0 && topic.Records < topic.End && offset < syncs.Oldest.Upstream
+	return isCompacted || syncs.LastRewind != nil && offset < syncs.LastRewind.After.Upstream
+}
+
+// oneOffGroup is a group that gets no offset, and that somebody may have made to look at a few records.
+type oneOffGroup struct {
+	row        flow.GroupPartition
+	oldestSync snapshot.Sync
+}
+
+func (p oneOffGroup) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{
+		Severity: finding.Warning,
+		Kind:     finding.KindQuestion,
+		Title:    "{group} {gets|get} no offset on {target}, and may need none",
+		Cause: fmt.Sprintf("%s has no members and has never had a checkpoint. Its offset %d in %s-%d is below the oldest usable "+
+			"offset sync (source offset %d)", row.Group, row.SourceOffset().OrZero(), row.Topic, row.Part, p.oldestSync.Upstream),
+		Consequence: "If it is started on " + f.Target + ", auto.offset.reset decides where it begins.",
+	}
+	fd.AddEvidence("oldest usable sync", flow.FormatOffsetSync(p.oldestSync))
+	fd.Confirm(repair.DescribeGroupCommand(f.Src, row.Group))
+	return fd
+}
+
+func (oneOffGroup) Fixes(m check.MergedFinding) []repair.Fix {
+	f, rows := m.Flow, m.GroupPartitions()
+	groups := sorted.Set(lists.Map(rows, func(row flow.GroupPartition) string { return row.Group }))
+	protect := repair.KafkaFix("Will it be started again? Then set its offsets.", 0, repair.SetExactOffsetsSteps(f, rows)...)
+	ignore := repair.KafkaFix("If not, put this in .mm2doctor.yaml: "+repair.IgnoreOneOffGroupsLine(f, groups)+".", 0)
+	deletions := lists.Map(groups, func(group string) repair.Step { return deleteOnSourceStep(f, group) })
+	return slices.Concat(protect, ignore, repair.KafkaFix("If nobody needs its offsets on "+f.Source+" either, delete it.", 0, deletions...))
+}
+
+// deleteOnSourceStep relies on the broker, which refuses to delete a group that has members.
+func deleteOnSourceStep(f *flow.Flow, group string) repair.Step {
+	command := repair.ConsumerGroupsCommand(repair.AsAdmin(f.Src), "--delete --group "+finding.ShellQuote(group))
+	return repair.ManualStep{
+		Text:        "delete " + group + " and its offsets on " + f.Source,
+		Program:     shell.GroupTool{Command: command, Success: "was successful"},
+		Destructive: true,
+		Undo:        "none: its offsets there are lost",
+		Effects:     repair.OnGroups(gate.Delete, f.Source, group),
+	}
+}
