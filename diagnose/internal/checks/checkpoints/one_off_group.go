@@ -11,8 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
-	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -54,18 +52,8 @@ func (oneOffGroup) Fixes(m check.MergedFinding) []repair.Fix {
 	groups := sorted.Set(lists.Map(rows, func(row flow.GroupPartition) string { return row.Group }))
 	protect := repair.KafkaFix("Will it be started again? Then set its offsets.", 0, repair.SetExactOffsetsSteps(f, rows)...)
 	ignore := repair.KafkaFix("If not, put this in .mm2doctor.yaml: "+repair.IgnoreOneOffGroupsLine(f, groups)+".", 0)
-	deletions := lists.Map(groups, func(group string) repair.Step { return deleteOnSourceStep(f, group) })
+	deletions := lists.Map(groups, func(group string) repair.Step {
+		return repair.DeleteGroupStep(f.Src, "kafka-consumer-groups.sh", group, "delete "+group+" and its offsets on "+f.Source)
+	})
 	return slices.Concat(protect, ignore, repair.KafkaFix("If nobody needs its offsets on "+f.Source+" either, delete it.", 0, deletions...))
-}
-
-// deleteOnSourceStep relies on the broker, which refuses to delete a group that has members.
-func deleteOnSourceStep(f *flow.Flow, group string) repair.Step {
-	command := repair.ConsumerGroupsCommand(repair.AsAdmin(f.Src), "--delete --group "+finding.ShellQuote(group))
-	return repair.ManualStep{
-		Text:        "delete " + group + " and its offsets on " + f.Source,
-		Program:     shell.GroupTool{Command: command, Success: "was successful"},
-		Destructive: true,
-		Undo:        "none: its offsets there are lost",
-		Effects:     repair.OnGroups(gate.Delete, f.Source, group),
-	}
 }

@@ -11,8 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
-	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -141,14 +139,7 @@ func (c conflictingTypes) Fixes(check.MergedFinding) []repair.Fix {
 		tool = "kafka-streams-groups.sh"
 	}
 	stop := stopConsumersStep(f, group, " and keep them stopped until the next step is done")
-	deletion := tool + " --bootstrap-server " + repair.BootstrapArgs(repair.AsAdmin(f.Dst)) + " --delete --group " + finding.ShellQuote(group)
-	deleteGroup := repair.ManualStep{
-		Text:        "delete the group and its offsets on " + f.Target,
-		Program:     shell.GroupTool{Command: deletion, Success: "was successful"},
-		Destructive: true,
-		Undo:        "none: its offsets there are lost",
-		Effects:     repair.OnGroups(gate.Delete, f.Target, group),
-	}
+	deleteGroup := repair.DeleteGroupStep(f.Dst, tool, group, "delete the group and its offsets on "+f.Target)
 	inUse := repair.Doubt{
 		Alternative: "another application uses the group on " + f.Target,
 		Command:     tool + " --bootstrap-server " + repair.BootstrapArgs(f.Dst) + " --describe --group " + finding.ShellQuote(group),
