@@ -65,6 +65,13 @@ func RejectedRecordSize(text string) (bytes int64, ok bool) {
 	return bytes, err == nil
 }
 
+// The limits of a topic on a record's timestamp. The first two replace the third (KIP-937, 3.6.0).
+const (
+	KeyTimestampBefore     = "message.timestamp.before.max.ms"
+	KeyTimestampAfter      = "message.timestamp.after.max.ms"
+	KeyTimestampDifference = "message.timestamp.difference.max.ms"
+)
+
 var timestampOutOfRange = lazy.MustCompile(`Timestamp (\d{1,18}) of message with offset \d+ is out of range\. The timestamp should be within \[(-?\d{1,18}),`)
 
 // IsRejectedAsTooOld says whether a broker has refused a timestamp below its window, and not above it. It is unknown if the text lacks

@@ -115,8 +115,8 @@ func (c *TopicComparison) compareWhatIsAccepted() {
 		}
 		return
 	}
-	c.compareTimestampLimit("message.timestamp.before.max.ms", math.MaxInt64)
-	c.compareTimestampLimit("message.timestamp.after.max.ms", mm2.DefaultTimestampAfterMaxMs)
+	c.compareTimestampLimit(mm2.KeyTimestampBefore, math.MaxInt64)
+	c.compareTimestampLimit(mm2.KeyTimestampAfter, mm2.DefaultTimestampAfterMaxMs)
 }
 
 // compareTimestampLimit adds a difference if the target's limit is below both the source's and sufficientMs.
@@ -213,7 +213,7 @@ func (s TopicSettings) MaxMessageBytes() int64 {
 // effectiveTimestampKey returns the setting that decides in place of a key of KIP-937 (3.6). Up to 3.9, the older
 // message.timestamp.difference.max.ms applies unless that key has a limit.
 func (s TopicSettings) effectiveTimestampKey(key string) string {
-	const older = "message.timestamp.difference.max.ms"
+	const older = mm2.KeyTimestampDifference
 	if n, ok := s.limit(key); ok && n < math.MaxInt64 || !s.has(older) {
 		return key
 	}

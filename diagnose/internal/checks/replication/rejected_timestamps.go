@@ -15,18 +15,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// The limits on a record's timestamp. The first two replace the third (KIP-937, 3.6.0).
-const (
-	keyTimestampBefore     = "message.timestamp.before.max.ms"
-	keyTimestampAfter      = "message.timestamp.after.max.ms"
-	keyTimestampDifference = "message.timestamp.difference.max.ms"
-)
-
 // widenTimestampWindowFix lifts the limit that has refused the record, where that limit is set.
 func widenTimestampWindowFix(r rejectedRecords) []repair.Fix {
 	f, keys := r.flow, r.timestampLimits()
 	const keepThem = "check that its retention.ms keeps records of that age."
-	if topics, copied := r.withCopiedLimits(append(keys, keyTimestampDifference)); len(topics) > 0 {
+	if topics, copied := r.withCopiedLimits(append(keys, mm2.KeyTimestampDifference)); len(topics) > 0 {
 		text := "MirrorMaker 2 copies this limit from the source topic. Let the target topic accept these timestamps, and " + keepThem
 		return fixThenRestart(f, text, liftCopiedLimitSteps(f, topics, copied)...)
 	}
@@ -37,15 +30,15 @@ func widenTimestampWindowFix(r rejectedRecords) []repair.Fix {
 // timestampLimits returns the topic settings by which the target may have refused the record.
 func (r rejectedRecords) timestampLimits() []string {
 	if v := r.flow.Dst.BrokerRelease(); !v.IsZero() && v.Before(3, 6, 0) {
-		return []string{keyTimestampDifference}
+		return []string{mm2.KeyTimestampDifference}
 	}
 	switch mm2.IsRejectedAsTooOld(r.logged.Text) {
 	case tristate.Yes:
-		return []string{keyTimestampBefore}
+		return []string{mm2.KeyTimestampBefore}
 	case tristate.No:
-		return []string{keyTimestampAfter}
+		return []string{mm2.KeyTimestampAfter}
 	}
-	return []string{keyTimestampBefore, keyTimestampAfter}
+	return []string{mm2.KeyTimestampBefore, mm2.KeyTimestampAfter}
 }
 
 // withCopiedLimits returns the suspected topics that set one of the limits themselves, and whose replicas have it too, and
