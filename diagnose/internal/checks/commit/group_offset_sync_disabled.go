@@ -61,9 +61,11 @@ func neededCheckpointUnknownReason(model *flow.Model, s flow.CheckSubject) *snap
 // awaitsFirstCheckpoint reports whether a group is or will be assigned to a checkpoint task, but has no known checkpoint and no
 // target offset yet. While group offset sync is disabled, no wait gives such a group a target offset.
 func awaitsFirstCheckpoint(row flow.GroupPartition) bool {
+	if row.Checkpoint().Known() || !row.TargetOffset().Absent() || row.SourceOffset().ValueOr(-1) < 0 {
+		return false
+	}
 	isAssigned := row.IsAssignedToCheckpointTask().ValueOr(row.Flow.Model.IsFromPaste())
-	willBeAssigned := standing.DiscoveryOf(row.Flow, row.Group) != standing.NotAwaited
-	return (isAssigned || willBeAssigned) && !row.Checkpoint().Known() && row.TargetOffset().Absent() && row.SourceOffset().ValueOr(-1) >= 0
+	return isAssigned || standing.DiscoveryOf(row.Flow, row.Group) != standing.NotAwaited
 }
 
 // willFallBehind reports whether the group has a target offset, and may go on consuming on the source. A group without members

@@ -48,6 +48,7 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	if !backlog.HasDatedBacklog() {
 		p.idleMs = backlog.Standstill.DurationMs
 	}
+	p.reassignment = activity.PendingReassignment(f, p.idleMs)
 	p.cause = p.findCause(taskStart)
 	isOverdue := backlog.State == lag.Stalled && backlogDeadline(f, backlog).FitsIn(p.idleMs)
 	cannotBegin := p.cause == causeNoResetPolicy && !backlog.HasAdvanced
@@ -94,7 +95,7 @@ func (p overdueBacklog) findCause(taskStart int64) overdueCause {
 	switch {
 	case wasNeverReplicated && lacksResetPolicy(p.row):
 		return causeNoResetPolicy
-	case activity.PendingReassignment(f, p.idleMs) != nil:
+	case p.reassignment != nil:
 		return causeWorkerLeft
 	case mayAwaitItsTurn(f, p.idleMs):
 		return causeMayAwaitItsTurn
@@ -157,6 +158,7 @@ type overdueBacklog struct {
 	backlog          *lag.Progress
 	idleMs           int64
 	isTaskStartKnown bool
+	reassignment     *activity.Reassignment // nil unless Connect waits for a worker
 	cause            overdueCause
 }
 
@@ -192,7 +194,7 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		fd.Cause += ". The partition has stalled, or is waiting while the connector catches up on other partitions"
 		fd.Consequence = "If you fail over now, the unreplicated records are missing on " + f.Target + "."
 	case causeWorkerLeft:
-		describeReassignment(fd, f, activity.PendingReassignment(f, p.idleMs))
+		describeReassignment(fd, f, p.reassignment)
 	case causeProbablyUnassigned:
 		fd.Cause += ". The source tasks are older than the partition's first record, so probably no task is assigned " +
 			"to it (MM2D-124)"
@@ -206,7 +208,7 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	switch p.cause {
 	case causeWorkerLeft:
-		return awaitReassignmentFix(f, activity.PendingReassignment(f, p.idleMs))
+		return awaitReassignmentFix(f, p.reassignment)
 	case causeProbablyUnassigned:
 		return assignNewPartitionsFix(f)
 	case causeStartsAtLatest:
