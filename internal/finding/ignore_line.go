@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
-// IgnoreEntry is an entry for the ignore list of .mm2doctor.yaml that a fix proposes. Only Rule and Reason are required.
+// IgnoreEntry is an entry for the ignore list of .mm2doctor.yaml that a fix proposes. It needs Reason, and Rule or Group.
 type IgnoreEntry struct {
 	Rule               string // a code or a slug; empty to leave Group out of the verdict
 	Flow, Group, Topic string
