@@ -19,6 +19,7 @@ var (
 	shown     = flag.Uint("show", 3, "how many kinds of failure TestMeasure shrinks and prints")
 	mixNumber = flag.Int("mix", 1, "the mix of estates that TestMeasure plays: 1, or 2 for those with a past")
 	withLaws  = flag.Bool("laws", false, "whether TestMeasure also compares plain diagnose with diagnose --records")
+	keptIn    = flag.String("keep", "", "a directory in which TestMeasure writes the failures of each estate, as SEED.txt")
 )
 
 const mostEstates = 100_000
@@ -62,6 +63,11 @@ func TestMeasure(t *testing.T) {
 	fmt.Printf("%s\n%s", scoreOf(results), listKinds(kinds))
 	if *withLaws {
 		fmt.Printf("\n%s", breachesOf(results))
+	}
+	if *keptIn != "" {
+		if err := keepFailures(results, *keptIn); err != nil {
+			t.Error(err)
+		}
 	}
 	for _, kind := range kinds[:min(*shown, uint(len(kinds)))] {
 		fmt.Printf("\n=== %s", kind[0].shrunk(t))

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -94,4 +96,24 @@ func listKinds(kinds [][]failure) string {
 		fmt.Fprintf(&text, "%7d  %s %v\n", len(kind), kind[0].kind, seeds)
 	}
 	return text.String()
+}
+
+// keepFailures writes them as they are, since shrinking one takes far longer than playing its estate.
+func keepFailures(results []result, dir string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	for _, r := range results {
+		var text strings.Builder
+		for _, f := range r.failures() {
+			fmt.Fprintf(&text, "=== %s\n", f)
+		}
+		if text.Len() == 0 {
+			continue
+		}
+		if err := os.WriteFile(filepath.Join(dir, fmt.Sprint(r.scenario.Seed, ".txt")), []byte(text.String()), 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
 }
