@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -14,6 +15,9 @@ import (
 func (e *engine) fillGroupOutcomes() {
 	e.out.Groups, e.out.Summary = []GroupOutcome{}, Summary{}
 	for _, j := range e.jobs {
+		if e.passesOver(j) {
+			continue
+		}
 		g := j.outcome(e.plan)
 		if g.State == StateUntouched && !e.isRollback && j.plan.Action == "" {
 			continue
@@ -23,6 +27,23 @@ func (e *engine) fillGroupOutcomes() {
 		}
 		e.out.Summary.Groups.add(g.State)
 		e.out.Groups = append(e.out.Groups, g)
+	}
+}
+
+// passesOver reports whether an optional group was refused before any write to it, for example because it still commits on
+// the source. That decides no result.
+func (e *engine) passesOver(j *groupJob) bool {
+	isUntouched := !slices.ContainsFunc(j.rows, func(r *partitionJob) bool {
+		return r.journaled != nil || r.state != StateUntouched && r.state != StateRefused && r.state != StateAlreadyCorrect
+	})
+	return j.plan.IsOptional && j.refusal != nil && isUntouched && !e.isRollback && !e.plan.Options.AllOrNothing
+}
+
+// remarkOnPassedGroups names the groups that the outcome leaves out.
+func (e *engine) remarkOnPassedGroups() {
+	for _, j := range lists.Filter(e.jobs, e.passesOver) {
+		e.out.Remarks = append(e.out.Remarks, fmt.Sprintf("the offsets of %s, which .mm2doctor.yaml ignores, were not set (%s): %s",
+			j.group, j.refusal.Code, j.refusal.Reason))
 	}
 }
 
@@ -98,6 +119,7 @@ func (j *groupJob) outcome(applied *plan.Plan) GroupOutcome {
 // roll back.
 func (e *engine) finish() *Outcome {
 	e.fillGroupOutcomes()
+	e.remarkOnPassedGroups()
 	o := e.out
 	o.Ended = e.opts.timestamp()
 	o.AlreadyCompleted = e.resumed != nil && e.resumed.Completed && o.Refusal == nil && !slices.ContainsFunc(e.jobs, func(j *groupJob) bool { return !e.isFinished(j) })

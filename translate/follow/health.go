@@ -44,7 +44,7 @@ func (r *Report) health() health {
 	switch {
 	case r.Err != nil, len(r.LoopingTopics) > 0:
 		return broken
-	case len(r.Groups)+r.GroupsOfTarget == 0:
+	case len(r.Groups)+len(r.IgnoredGroups)+r.GroupsOfTarget == 0:
 		return noGroups
 	case r.EvidenceLevels[proof.Unverified] > 0, r.suspectPartitions > 0:
 		worst = degraded

@@ -93,6 +93,12 @@ func (l *EventLog) WriteReport(r *Report) {
 			}
 		}
 	}
+	for _, g := range r.IgnoredGroups {
+		if g.HasChanged && l.allowLine(r, "ignored") {
+			text := fmt.Sprintf("%s is not followed (%s), and .mm2doctor.yaml ignores it: %s", g.ID, g.State, g.text())
+			l.line(r, event{Event: "note", Group: g.ID, GroupStatus: g.GroupStatus}, strings.TrimSuffix(text, ": "))
+		}
+	}
 	if !r.DryRun {
 		l.written += r.changedPartitionCount()
 	}
@@ -259,6 +265,9 @@ func (l *EventLog) logSummary(r *Report) {
 		text += "dry run, nothing written"
 	default:
 		text += finding.CountWithNoun(l.written, "offset") + " written"
+	}
+	if n := len(r.IgnoredGroups); n > 0 {
+		text += fmt.Sprintf("; %s ignored", finding.CountWithNoun(n, "group"))
 	}
 	for _, level := range []proof.Level{proof.Bounded, proof.Assumed, proof.Unverified} {
 		if n := r.EvidenceLevels[level]; n > 0 {

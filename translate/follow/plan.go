@@ -48,6 +48,7 @@ func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time
 	slices.SortFunc(targets, func(a, b snapshot.Group) int { return cmp.Compare(a.ID, b.ID) })
 	sel.Now, sel.RefusePerPartition, sel.SkipMM2Translation, sel.AcceptsCostlySafeOffsets = "", true, true, true
 	sel.ReadsOnlyOwnSyncs, sel.WaitsForTopics, sel.LeavesOutUncommitted = true, true, true
+	sel.Optional = nil // a refusal is the status of its group, and the report sets the optional ones aside
 	// Drop the mappings of idle groups and deleted topics: this round's snapshot omits them, so planner.NewDraft would reject them.
 	sel.GroupMap, sel.TopicMap = map[string]string{}, maps.Clone(sel.TopicMap)
 	for _, g := range groups {

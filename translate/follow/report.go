@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -116,6 +117,8 @@ type Report struct {
 	Notes     []GroupStatus             // messages about the flow or its topics rather than a group; their State is empty
 	Changes   []apply.GroupOffsetChange // commits made, or planned in a dry run
 	Groups    []GroupReport             // sorted by id
+	// IgnoredGroups are the optional groups that cannot be followed. They are not in Groups, so they change no verdict or metric.
+	IgnoredGroups []GroupReport
 	// HasUnmatchedName is set, in the first report only, if a name given with --group or --topic does not exist or is not replicated.
 	HasUnmatchedName bool
 	EvidenceLevels   map[proof.Level]int
@@ -179,15 +182,6 @@ func (f *Follower) summarise(r *Report) {
 			}
 			continue
 		}
-		for i := range g.translations {
-			if t := &g.translations[i]; t.isCurrent {
-				r.EvidenceLevels[t.WithDefaultLevel().Level]++
-				if t.isSuspect && !g.isExcluded {
-					r.suspectPartitions++
-				}
-			}
-		}
-		r.Absent = r.Absent.Plus(g.absent())
 		out := g.report(r.StartedAt)
 		if f.loop.affects(g) {
 			out.worsen(f.loop.status)
@@ -199,8 +193,36 @@ func (f *Follower) summarise(r *Report) {
 		} else if !out.State.isKeptWhileUnreadable() {
 			out.GroupStatus, out.OffsetDistance = GroupStatus{State: StateUnknown}, unknownDistance
 		}
+		if f.isOptional(g) && needsAttention(g, out) {
+			r.IgnoredGroups = append(r.IgnoredGroups, out)
+			continue
+		}
+		r.addEvidenceOf(g)
 		r.Groups = append(r.Groups, out)
 	}
+}
+
+func (r *Report) addEvidenceOf(g *group) {
+	for i := range g.translations {
+		if t := &g.translations[i]; t.isCurrent {
+			r.EvidenceLevels[t.WithDefaultLevel().Level]++
+			if t.isSuspect && !g.isExcluded {
+				r.suspectPartitions++
+			}
+		}
+	}
+	r.Absent = r.Absent.Plus(g.absent())
+}
+
+// isOptional reports whether an ignore entry covers a group that the operator has not named.
+func (f *Follower) isOptional(g *group) bool {
+	sel := &f.config.Selection
+	return len(sel.Groups) == 0 && sel.GroupMap[g.id] == "" && sel.Optional.Has(mm2.ParseFlowID(sel.Flow), g.id)
+}
+
+// needsAttention reports whether a group is unhealthy for a reason of its own, and not because a round has failed.
+func needsAttention(g *group, shown GroupReport) bool {
+	return !g.status.State.IsHealthy() || g.isStopped || shown.State == StateReplicationLagging
 }
 
 func (g *group) report(now time.Time) GroupReport {

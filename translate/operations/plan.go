@@ -60,6 +60,7 @@ type Options struct {
 	// Journals, if not nil, keeps a plan without the source from rewinding offsets that earlier runs have proved.
 	Journals *JournalDirectory
 	Ignored  plan.IgnoreList // the shortfalls that the operator has accepted
+	Optional plan.OptionalGroups
 
 	Tool finding.ToolInfo
 }
@@ -170,7 +171,7 @@ func (p *Planner) fillSelection(sel *planner.Selection) {
 		direction = direction.Reversed()
 	}
 	sel.ConsumedOnTarget = p.opts.ConsumedOnTarget.along(direction)
-	sel.NeedsReplica, sel.Ignored = outcome.NeedsReplica, p.opts.Ignored
+	sel.NeedsReplica, sel.Ignored, sel.Optional = outcome.NeedsReplica, p.opts.Ignored, p.opts.Optional
 	sel.EarlierState, sel.OtherStates = p.opts.EarlierState.Pick(sel.Flow), p.opts.OtherStates
 	sel.EarlierStates = p.opts.EarlierState
 	sel.TranslatesReturnedTopics = p.session.IsLive() && !p.opts.NoRecords && p.opts.SavedSnapshot == nil

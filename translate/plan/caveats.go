@@ -26,6 +26,7 @@ type CaveatKind string
 
 const (
 	CaveatExcludedGroups        CaveatKind = "excluded-groups"
+	CaveatIgnoredGroups         CaveatKind = "ignored-groups"  // their offsets cannot be set, and an ignore entry accepts that
 	CaveatUnknownGroups         CaveatKind = "unknown-groups"  // their offsets were lost with the source, or ACLs may hide them
 	CaveatResidentGroups        CaveatKind = "resident-groups" // they live on the target, and are left out
 	CaveatGroupsAway            CaveatKind = "groups-away"     // they run away from their assigned home, as in a drill

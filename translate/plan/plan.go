@@ -49,6 +49,9 @@ type Plan struct {
 	// ExcludedGroups are the source groups that a filter excluded, kept for the state file. It is not saved in plan files.
 	ExcludedGroups []*snapshot.Group `json:"-"`
 
+	// OmittedGroups has the rows of optional groups that cannot be set, kept for the state file. It is not saved in plan files.
+	OmittedGroups []Group `json:"-"`
+
 	// NeedsRelease is set if offsets are refused that could be accepted if MirrorMaker 2's release were known. It is not
 	// saved in plan files.
 	NeedsRelease bool `json:"-"`
@@ -153,7 +156,9 @@ type Group struct {
 	Remarks []string `json:"remarks,omitempty"`
 	// Shortfalls are what the group would not get on the target, whatever its offsets. Plans of earlier releases lack them.
 	Shortfalls Shortfalls `json:"shortfalls,omitempty"`
-	Rows       []Row      `json:"partitions"` // by topic, partition
+	// IsOptional is set if the operator can do without the group; see OptionalGroups.
+	IsOptional bool  `json:"optional,omitempty"`
+	Rows       []Row `json:"partitions"` // by topic, partition
 	// DroppedTopics is set in a move. The group reads them on the source, and gets no offset for them.
 	DroppedTopics []string `json:"-"`
 	// IsStreams is set for a Kafka Streams application, on either protocol. It is not saved in plan files.

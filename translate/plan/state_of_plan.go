@@ -23,7 +23,7 @@ func StateFromPlan(p *Plan) *statefile.State {
 		Positions: []statefile.Entry{},
 	}
 	hasEnds := map[kafka.TopicPartition]bool{}
-	for _, g := range p.Groups {
+	for _, g := range p.GroupsWithOmitted() {
 		for _, r := range g.Rows {
 			if r.SourceCommit == nil || r.SourceOrigin != FromCommit {
 				continue

@@ -14,6 +14,7 @@ func (d *Draft) decideActions() {
 	for _, g := range d.groups {
 		d.decideGroupAction(g)
 	}
+	d.omitUnsetOptionalGroups()
 	if d.sel.Options.AllOrNothing {
 		d.refuseAllIfAnyIsRefused()
 	}

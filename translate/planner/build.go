@@ -51,6 +51,7 @@ func (d *Draft) emptyPlan(tool finding.ToolInfo) *plan.Plan {
 		TopicPairs:     d.topicPairs,
 		Groups:         make([]plan.Group, 0, len(d.groups)),
 		ExcludedGroups: d.excluded,
+		OmittedGroups:  d.omitted,
 		UnsetGroups:    d.unsetGroups,
 		EmptyTopics:    slices.Sorted(slices.Values(d.emptyTopics)),
 	}
@@ -121,6 +122,7 @@ func (d *Draft) reportRisks(answers []TranslationResult) {
 // finalCaveats adds the caveats about the data, such as replication lag, and returns all of the plan's caveats. The new
 // ones come before those that NewDraft added about the selection, because -o brief may cut the list.
 func (d *Draft) finalCaveats(answers []TranslationResult, ends []plan.LogEnd) []plan.Caveat {
+	d.reportOmittedGroups()
 	ofSelection := len(d.caveats)
 	if d.sel.SourceLost {
 		d.reportDeletedOffsets()

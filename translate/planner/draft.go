@@ -33,6 +33,7 @@ type Draft struct {
 	findings          []finding.Finding
 	caveats           []plan.Caveat
 	excluded          []*snapshot.Group
+	omitted           []plan.Group // see plan.Plan.OmittedGroups
 	unsetGroups       plan.Shortfalls
 	partitionEnds     []partitionEnd
 	emptyTopics       []string

@@ -72,6 +72,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	p.reportNoSuchTopics()
 	p.findLackedTopics()
 	p.findUnsetGroups()
+	p.omitUnplannedOptionalGroups()
 	p.reportMatchesOutsidePlan()
 	p.reportUnusedMaps()
 	p.checkClusters()

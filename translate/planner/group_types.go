@@ -65,7 +65,7 @@ func (p *drafter) findUnsetGroups() {
 		isCovered := p.exclusionOf(&snapshot.Group{ID: id, Type: snapshot.KnownFact(g.kind)}) == notExcluded
 		if isCovered && slices.ContainsFunc(g.topics, p.isSelectedAndReplicated) {
 			unset := plan.Shortfall{Code: codes.GroupTypeNotTranslated, Group: id}
-			unset.IsIgnored = p.sel.Ignored.Covers(p.direction(), unset)
+			unset.IsIgnored = p.isIgnored(unset)
 			p.draft.unsetGroups = append(p.draft.unsetGroups, unset)
 		}
 	}

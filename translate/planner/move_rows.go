@@ -133,7 +133,7 @@ func (p *drafter) addThirdClustersOfStay(g *groupDraft, planned map[kafka.TopicP
 // noteDropped records that a group of a move reads a source topic, and will get none of its records on the target.
 func (p *drafter) noteDropped(g *groupDraft, topic string) {
 	id := g.group.Group
-	isIgnored := p.sel.Ignored.Covers(p.direction(), plan.Shortfall{Code: codes.GroupTopicFilteredOut, Group: id, Topic: topic})
+	isIgnored := p.isIgnored(plan.Shortfall{Code: codes.GroupTopicFilteredOut, Group: id, Topic: topic})
 	isNeeded := p.route(topic).exclusion.kind != topicFromTarget && !kafka.IsRepartitionTopic(topic, id) && !isIgnored
 	if p.sel.Move != nil && isNeeded && !slices.Contains(g.group.DroppedTopics, topic) {
 		g.group.DroppedTopics = append(g.group.DroppedTopics, topic)

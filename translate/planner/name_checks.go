@@ -44,7 +44,7 @@ func (p *drafter) validateMaps() error {
 func (p *drafter) reportNoSuchGroups(existing map[string]bool) {
 	ids := slices.Collect(maps.Keys(existing))
 	for _, pattern := range p.sel.Groups {
-		if !existing[pattern] && !slices.ContainsFunc(ids, flow.NameFilterOf(pattern)) {
+		if !existing[pattern] && !p.isOptional(pattern) && !slices.ContainsFunc(ids, flow.NameFilterOf(pattern)) {
 			p.draft.report(noSuchGroup{pattern})
 		}
 	}

@@ -71,6 +71,8 @@ type Selection struct {
 	// not get there (plan.Shortfall), apart from what Ignored covers.
 	NeedsReplica func(flow.GroupPartition) bool
 	Ignored      plan.IgnoreList
+	// Optional has the groups that are only named if their offsets cannot be set, unless the selection asks for them.
+	Optional plan.OptionalGroups
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from
 	// checkpoints, the state file or a saved snapshot of both clusters.
 	SourceLost    bool

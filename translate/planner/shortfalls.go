@@ -168,7 +168,7 @@ func (d *Draft) classifyDropped(x *rowDraft) (_ finding.Code, occurredMs int64) 
 }
 
 func (in *inputs) addShortfall(g *groupDraft, s plan.Shortfall) {
-	s.IsIgnored = in.sel.Ignored.Covers(in.direction(), s)
+	s.IsIgnored = in.isIgnored(s)
 	g.group.Shortfalls = append(g.group.Shortfalls, s)
 }
 

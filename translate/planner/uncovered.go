@@ -58,7 +58,7 @@ func (p *drafter) reportMatchesOutsidePlan() {
 	}
 	for _, pattern := range p.sel.Groups {
 		// Skip the check where it can find nothing, since --group may be given for thousands of groups.
-		if !groups[pattern] || len(p.dropped) > 0 {
+		if mayBeUncovered := !groups[pattern] || len(p.dropped) > 0; mayBeUncovered && !p.isOptional(pattern) {
 			p.reportUncoveredGroups(pattern, groups)
 		}
 	}

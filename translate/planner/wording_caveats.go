@@ -50,6 +50,14 @@ func excludedGroupsCaveat(ids []string) plan.Caveat {
 		count(len(ids), "group"), abbreviatedList(ids), option.AllGroups)
 }
 
+// omittedGroupsCaveat gives each group with the code that keeps its offsets from being set.
+func omittedGroupsCaveat(groups []plan.Group) plan.Caveat {
+	ids := lists.Map(groups, func(g plan.Group) string { return g.Group })
+	names := lists.Map(groups, func(g plan.Group) string { return fmt.Sprintf("%s (%s)", g.Group, g.RefusalCode) })
+	return caveat(plan.CaveatIgnoredGroups, groupSubjects(ids), "offsets cannot be set for %s that .mm2doctor.yaml ignores: %s",
+		count(len(ids), "group"), abbreviatedList(names))
+}
+
 func groupsMissingFromStateCaveat(ids []string) plan.Caveat {
 	return caveat(plan.CaveatUnknownGroups, groupSubjects(ids),
 		"the state file has no offsets for %s, which a filter excluded or which could not be translated. Set their offsets with %s",

@@ -181,6 +181,7 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatGroupsAway:            "Home",
 	plan.CaveatResidentGroups:        "Excluded",
 	plan.CaveatExcludedGroups:        "Excluded",
+	plan.CaveatIgnoredGroups:         "Excluded",
 	plan.CaveatUnknownGroups:         "Excluded",
 	plan.CaveatExcludedTopics:        "Excluded",
 	plan.CaveatUncommittedPartitions: "No commit",

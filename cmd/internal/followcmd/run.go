@@ -306,6 +306,7 @@ func combineReports(reports []*follow.Report) *follow.Report {
 	for _, r := range reports {
 		all.Groups, all.Changes = append(all.Groups, r.Groups...), append(all.Changes, r.Changes...)
 		all.GroupsOfTarget, all.LoopingTopics = all.GroupsOfTarget+r.GroupsOfTarget, append(all.LoopingTopics, r.LoopingTopics...)
+		all.IgnoredGroups = append(all.IgnoredGroups, r.IgnoredGroups...)
 		all.Err, all.HasUnmatchedName = cmp.Or(all.Err, r.Err), all.HasUnmatchedName && r.HasUnmatchedName
 	}
 	return all
@@ -314,7 +315,7 @@ func combineReports(reports []*follow.Report) *follow.Report {
 // onceExitError returns the exit status of follow --once. The exit codes mean the same as for the translate command.
 func onceExitError(r *follow.Report) error {
 	well := r.HealthyCount() + r.CountGroupsInState(follow.StateCommitPending)
-	allWell := well == len(r.Groups) && well+r.GroupsOfTarget > 0 && len(r.LoopingTopics) == 0
+	allWell := well == len(r.Groups) && well+r.GroupsOfTarget+len(r.IgnoredGroups) > 0 && len(r.LoopingTopics) == 0
 	switch {
 	case r.Err == nil && allWell && !r.HasUnmatchedName:
 		return nil

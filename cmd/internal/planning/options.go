@@ -151,6 +151,7 @@ func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapsho
 		ArrivalsOnSource: o.History.ArrivalsOnSource,
 		ConsumedOnTarget: o.History.ConsumedOnTarget,
 		Ignored:          IgnoreListOf(&o.CommonOptions),
+		Optional:         optionalGroupsOf(&o.CommonOptions),
 		Tool:             cli.Tool(),
 	}
 	if len(o.Flows) == 1 {

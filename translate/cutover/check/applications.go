@@ -22,7 +22,7 @@ func checkApplications(
 	ctx context.Context, in *read.Reader, s *situation.Situation, found *Result, view *situation.SourceView, earlier []cutover.Obstacle,
 ) ([]cutover.Obstacle, error) {
 	outgoing := nameset.Without(producer.OutgoingTopics(s, found.Topics), obstacle.UnusedReplicas(s.Previous, view))
-	unreplicated := obstacle.UnreplicatedTopics(obstacle.WithoutIgnoredTopics(s, outgoing, found.Groups), found.Plan, earlier)
+	unreplicated := obstacle.UnreplicatedTopics(obstacle.WithoutIgnoredTopics(s, outgoing, found.selectedGroups), found.Plan, earlier)
 	ofAccess := checkAccess(ctx, in, s, found, view)
 
 	moving := history.Set{Groups: found.Groups, Topics: producer.MovingTopics(s, found.Topics)}
@@ -47,7 +47,7 @@ func checkAccess(
 ) []cutover.Obstacle {
 	var judged obstacle.AccessVerdict
 	bug := in.Explain(ctx, s, "the ACLs", func(ctx context.Context) {
-		judged = obstacle.OfAccess(s, in.Access(ctx, s, found.Set, found.Plan), found.Groups, found.Plan, view)
+		judged = obstacle.OfAccess(s, in.Access(ctx, s, found.Set, found.Plan), s.RequiredGroups(found.Groups), found.Plan, view)
 	})
 	if bug != nil {
 		judged.NoteUnchecked(s.To.Alias, ": %s", bug.Why)

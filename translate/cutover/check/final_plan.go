@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/situation"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // FinalPlan returns the obstacles and notes of a plan that was made for the move m while its applications were stopped.
@@ -59,5 +60,6 @@ func LostOffsets(in *read.Reader, s *situation.Situation, p *plan.Plan) ([]cutov
 		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again",
 			path, err, in.Store.WavePath(s.Wave.Name))
 	}
+	saved.Positions = slices.DeleteFunc(saved.Positions, func(e statefile.Entry) bool { return s.IsOptional(e.Group) })
 	return obstacle.LostOffsets(saved, path, p), nil
 }

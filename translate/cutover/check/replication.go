@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/note"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/obstacle"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/ofplan"
@@ -79,7 +80,7 @@ func Loops(ctx context.Context, in *read.Reader, s *situation.Situation) ([]cuto
 func checkFlow(
 	ctx context.Context, in *read.Reader, s *situation.Situation, found *Result, view *situation.SourceView,
 ) ([]cutover.Obstacle, error) {
-	report, err := in.Diagnosis(ctx, s, found.Groups, found.UsesReturnFlow)
+	report, err := in.Diagnosis(ctx, s, s.RequiredGroups(found.Groups), found.UsesReturnFlow)
 	if report == nil {
 		return nil, err
 	}
@@ -117,9 +118,10 @@ func checkPlan(
 }
 
 // addPlan copies the notes, offset totals, subscriptions and last known lag of found.Plan into the report, and returns the
-// plan's obstacles.
+// plan's obstacles. The optional groups that the plan lacks leave the wave.
 func addPlan(ctx context.Context, in *read.Reader, s *situation.Situation, found *Result) []cutover.Obstacle {
 	p := found.Plan
+	found.Groups = nameset.Filter(found.Groups, func(id string) bool { return !s.StaysBehind(id, p) })
 	obstacles, notes := obstacle.OfPlan(s, p, in.PlanFacts(ctx, s, p))
 	found.AddNotes(notes...)
 	kind, age := note.StateAge(s, p)

@@ -38,7 +38,7 @@ func selectWave(s *situation.Situation, found *Result, view *situation.SourceVie
 	if err != nil {
 		return err
 	}
-	found.Set, found.TakesAll = chosen.Set, chosen.TakesAll
+	found.Set, found.TakesAll, found.selectedGroups = chosen.Set, chosen.TakesAll, chosen.Groups
 	s.Previous, s.Outputs = chosen.Previous, chosen.Outputs
 	return nil
 }

@@ -25,6 +25,8 @@ type Result struct {
 	OtherFlows     []history.OtherFlow
 	TakesAll       bool            // see history.Move.TakesAll
 	UnsetGroups    plan.Shortfalls // selected groups that a failover cannot move; see plan.Plan.UnsetGroups
+
+	selectedGroups []string // Groups, with the optional ones that stay behind
 }
 
 // SaveWave stores a wave to whose history the check has added topics.

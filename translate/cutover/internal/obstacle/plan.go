@@ -98,7 +98,7 @@ func caveatNotes(p *plan.Plan) (notes []string) {
 			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges,
 			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatFormerTopics, plan.CaveatKeptTopics,
-			plan.CaveatUnsettledSurplus, plan.CaveatFailedReads:
+			plan.CaveatUnsettledSurplus, plan.CaveatFailedReads, plan.CaveatIgnoredGroups:
 			notes = append(notes, c.Text()+lackingOptionsNote(c.Options))
 		}
 	}

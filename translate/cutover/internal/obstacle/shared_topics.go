@@ -16,7 +16,9 @@ func SharedTopics(s *situation.Situation, moving history.Set, view *situation.So
 	if s.IsSourceLost() { // no producer can stay, and no group on the source is worse off for this move
 		return nil
 	}
-	shared := view.SharedWithOthers(moving, func(group, topic string) bool { return isUnaffected(s, group, topic) })
+	shared := view.SharedWithOthers(moving, func(group, topic string) bool {
+		return isUnaffected(s, group, topic) || s.IsOptional(group)
+	})
 	if len(shared.Groups) == 0 {
 		return nil
 	}

@@ -57,7 +57,7 @@ func WithoutIgnoredTopics(s *situation.Situation, topics, groups []string) []str
 		for _, topic := range s.SourceTopics[id] {
 			byOthers, hasOthers := isIgnored[topic]
 			lacked := plan.Shortfall{Code: codes.GroupTopicFilteredOut, Group: id, Topic: topic}
-			isIgnored[topic] = (byOthers || !hasOthers) && s.Ignored.Covers(s.Direction(), lacked)
+			isIgnored[topic] = (byOthers || !hasOthers) && (s.IsOptional(id) || s.Ignored.Covers(s.Direction(), lacked))
 		}
 	}
 	return nameset.Filter(topics, func(topic string) bool { return !isIgnored[topic] })

@@ -27,7 +27,7 @@ import (
 // has replicated, and those produced since. On an active/active pair, both directions are alike.
 func (r *Reader) planningOptions(s *situation.Situation) operations.Options {
 	o := r.planning
-	o.SourceLost = s.IsSourceLost()
+	o.SourceLost, o.Optional = s.IsSourceLost(), s.OptionalInMove()
 	o.Flow, o.Reverse = s.Direction().String(), false
 	isEnabled := slices.ContainsFunc(s.EnabledFlows(), func(f snapshot.Flow) bool { return f.Source == s.To.Alias })
 	isWayBack := s.Previous != nil && (s.Previous.WasReplicated || isEnabled)

@@ -88,6 +88,7 @@ func newSituation(q *request.Request, waves []*history.Wave) *situation.Situatio
 		AddedTopics:  q.AddedTopics,
 		StatePath:    q.StatePath,
 		Ignored:      q.Planning.Ignored,
+		Optional:     q.Planning.Optional,
 		Tool:         q.Planning.Tool,
 		CommandLines: q.CommandLines,
 	}

@@ -18,9 +18,11 @@ import (
 func RecallInventory(s *situation.Situation, all *plan.Plan) *situation.SourceView {
 	known := *cmp.Or(s.SavedInventory(), &saved.Inventory{})
 	topics, consumed := slices.Concat(known.Topics, s.ReplicatedTopics()), map[string][]string{}
-	for g, row := range all.Rows() {
-		consumed[g.Group] = append(consumed[g.Group], row.Topic)
-		topics = append(topics, row.Topic)
+	for _, g := range all.GroupsWithOmitted() {
+		for i := range g.Rows {
+			consumed[g.Group] = append(consumed[g.Group], g.Rows[i].Topic)
+			topics = append(topics, g.Rows[i].Topic)
+		}
 	}
 	for id := range consumed {
 		consumed[id] = sorted.Set(append(consumed[id], known.Consumed[id]...))

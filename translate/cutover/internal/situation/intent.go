@@ -21,8 +21,9 @@ type Intent struct {
 	AddedTopics []string
 	StatePath   string // where the state file was read, unless that was a pipe
 
-	// Ignored and Purposes come from .mm2doctor.yaml.
+	// Ignored, Optional and Purposes come from .mm2doctor.yaml.
 	Ignored  plan.IgnoreList
+	Optional plan.OptionalGroups // see Situation.IsOptional
 	Purposes mm2.DeclaredPurposes
 
 	Tool finding.ToolInfo

@@ -2,6 +2,7 @@ package write
 
 import (
 	"context"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -41,6 +42,7 @@ func WhenQuiet(
 		if err := checkFinalPlan(waiting, in, s, rec, p, log.Last); err != nil {
 			return err
 		}
+		rec.Move.Groups = slices.DeleteFunc(rec.Move.Groups, func(g history.GroupMove) bool { return s.StaysBehind(g.ID, p) })
 		rec.Move.LastLag = ofplan.LastKnownLag(p)
 		rec.Report(cutover.Event{
 			Kind:        cutover.EventQuiet,
