@@ -2,7 +2,6 @@ package replication
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -32,7 +31,7 @@ func findEarlierAlias(f *flow.Flow) check.Problem {
 	if !policy.PrefixesNames() || standing.ScopeOf(f.Model).IsForMove {
 		return nil
 	}
-	for _, alias := range unknownFeedersOf(f) {
+	for _, alias := range standing.UnknownFeedersOf(f) {
 		p := renamedSource{flow: f, alias: alias}
 		for _, row := range f.GroupPartitions {
 			syncs, earlierName := row.SyncSummary().OrZero(), policy.TargetTopicName(alias, row.Topic)
@@ -45,13 +44,6 @@ func findEarlierAlias(f *flow.Flow) check.Problem {
 		}
 	}
 	return nil
-}
-
-// unknownFeedersOf returns the aliases that have a checkpoints topic on the target, and are no cluster of the deployment.
-func unknownFeedersOf(f *flow.Flow) []string {
-	return slices.DeleteFunc(feedersOfTarget(f), func(alias string) bool {
-		return alias == f.Source || alias == f.Target || f.Model.Clusters[alias] != nil
-	})
 }
 
 func (p renamedSource) Finding() *finding.Finding {

@@ -53,7 +53,7 @@ func findUnsavedBehindEarlierFeed(f *flow.Flow) check.Problem {
 
 // otherFeederOf returns a third cluster whose checkpoints have reached both the source and the target, or "".
 func otherFeederOf(f *flow.Flow) string {
-	for _, alias := range feedersOfTarget(f) {
+	for _, alias := range standing.FeedersOfTarget(f) {
 		hasFedSource := f.Src.Topic(mm2.CheckpointsTopic(alias, f.Policy.InternalSeparator)) != nil
 		if hasFedSource && alias != f.Source && alias != f.Target {
 			return alias

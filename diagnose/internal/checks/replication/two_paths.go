@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -83,19 +84,8 @@ func knownAliases(f *flow.Flow) map[string]bool {
 	for alias := range f.Model.Clusters {
 		aliases[alias] = true
 	}
-	for _, alias := range feedersOfTarget(f) {
+	for _, alias := range standing.FeedersOfTarget(f) {
 		aliases[alias] = true
-	}
-	return aliases
-}
-
-// feedersOfTarget returns the aliases that have a checkpoints topic on the target.
-func feedersOfTarget(f *flow.Flow) (aliases []string) {
-	suffix := mm2.CheckpointsTopic("", f.Policy.InternalSeparator)
-	for _, t := range f.Dst.Topics.OrZero() {
-		if alias, isCheckpoints := strings.CutSuffix(t.Name, suffix); isCheckpoints {
-			aliases = append(aliases, alias)
-		}
 	}
 	return aliases
 }
