@@ -18,6 +18,8 @@ const (
 	NotChecked
 	// Question means that no offset will come, and that only the operator knows whether the group needs one.
 	Question
+	// SubscriptionInQuestion means that the group may subscribe to topics that the flow no longer writes.
+	SubscriptionInQuestion
 	// Info, Warning and Fault stand for a finding of info, warning or error severity that explains the partition's state.
 	Info
 	Warning
@@ -45,6 +47,10 @@ func (d Decision) Worsen(objection Objection) Decision {
 		return d.with(finding.OutcomeNoOffset, &finding.ResumePoint{Why: d.Assessment.Note, Loss: finding.Loss{Unreplicated: prediction.Unreplicated}})
 	case objection == Fault, objection == FaultOfCommit:
 		return d.withFault()
+	case objection == SubscriptionInQuestion && d.Outcome == finding.OutcomeResumes:
+		return d.unknown("it may still subscribe to the topics of an earlier alias, which get no more records")
+	case objection == SubscriptionInQuestion:
+		return d
 	case objection == Question && prediction.Outcome == finding.OutcomeNoOffset && !prediction.LacksRecords():
 		return d.unknownWithoutOffset()
 	case isJudgedByRecords(row) || !prediction.lacksOffsetOrRecords() || d.Assessment.Status == finding.PartitionPending:

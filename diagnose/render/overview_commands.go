@@ -49,7 +49,7 @@ func (p *printer) verifyCommand(fixes []*finding.Fix) string {
 	}
 	var inputs []string
 	for _, fix := range fixes {
-		inputs = appendUnique(inputs, fix.NewInput)
+		command, inputs = cmp.Or(fix.NextCommand, command), appendUnique(inputs, fix.NewInput)
 	}
 	for _, input := range inputs {
 		command += " " + finding.ShellQuote(input)

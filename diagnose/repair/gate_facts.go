@@ -32,7 +32,7 @@ func (m *flowModel) factsAbout(e gate.Effect) gate.Facts {
 			facts.PresentValue = m.storedSetting(o.Name, e.Field).OrZero().Value
 		}
 	case gate.KindTopic:
-		facts.IsDerivedTopic = m.isDerivedTopic(o)
+		facts.IsDerivedTopic, facts.AlsoUsedBy = m.isDerivedTopic(o), m.otherUserOf(o)
 	case gate.KindGroup:
 		facts.MayLiveThere = o.Cluster == m.Target && m.mayHaveProgressOnTarget(o.Name)
 		if e.IsBelowCheckpoint {
@@ -114,6 +114,20 @@ func (m *flowModel) isDerivedTopic(topic gate.Object) bool {
 	}
 	original, isReplica := m.SourceTopicOf(name)
 	return isReplica && original != name && (m.Src.Topic(original) != nil || m.Dst.Topic(original) != nil)
+}
+
+// otherUserOf names a live flow, other than this one, that has the topic for its offset syncs or its checkpoints.
+func (m *flowModel) otherUserOf(topic gate.Object) string {
+	for _, other := range m.OtherFlows() {
+		isInternal := topic == gate.Topic(other.OffsetSyncsCluster().Alias, other.SyncsTopic) || topic == gate.Topic(other.Dst.Alias, other.CheckpointsTopic)
+		if isInternal && isEnabled(other) {
+			return other.Name()
+		}
+	}
+	if alias := standing.LaterAliasOf(m.Flow); alias != "" && topic == gate.Topic(m.OffsetSyncsCluster().Alias, m.SyncsTopic) {
+		return alias + "->" + m.Target
+	}
+	return ""
 }
 
 func (m *flowModel) mayHaveProgressOnTarget(group string) bool {

@@ -27,6 +27,17 @@ func DiagnoseAgainCommand(f *flow.Flow, evidenceArgs string) string {
 	return MM2DoctorCommand("diagnose", MM2DoctorFlowArgs(f), SelectionFlags(f.Model.Snap.Scope), evidenceArgs)
 }
 
+// DiagnoseUnderAliasCommand repeats a diagnosis of two addresses with another source alias. It returns "" if the alias came from a
+// configuration.
+func DiagnoseUnderAliasCommand(f *flow.Flow, alias string) string {
+	run := f.Model.Snap.Inputs
+	if run == nil || run.HasConfiguration || len(f.Src.Bootstrap) == 0 {
+		return ""
+	}
+	flags := append([]string{"--source", alias + "=" + strings.Join(f.Src.Bootstrap, ",")}, withFlag(run.Flags, "--source", "")...)
+	return MM2DoctorCommand("diagnose", secret.ShellLine(slices.Concat(run.Files, flags), finding.ShellQuote), SelectionFlags(f.Model.Snap.Scope))
+}
+
 // MM2DoctorInputArgs returns the arguments with which an mm2doctor command reaches this flow: those of the run that
 // prints the command, without pasted output. The command must select the flow, unless there is only one.
 func MM2DoctorInputArgs(f *flow.Flow) string {

@@ -29,6 +29,8 @@ type Fix struct {
 	LogToSearch string
 	// NewInput is a file that the fix creates, and that the next diagnosis needs.
 	NewInput string
+	// NextCommand is the diagnosis that sees the result, if that of this run cannot.
+	NextCommand string
 	// RestartsSourceTasks is set if Text or a manual step asks for that, or for a change that causes it.
 	RestartsSourceTasks bool
 

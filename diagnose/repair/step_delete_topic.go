@@ -40,7 +40,7 @@ func DeleteOffsetSyncsTopicStep() Step {
 func (s deleteInternalTopicStep) plan(m *flowModel) action {
 	cluster, topic := s.location(m.Flow)
 	deletion := guard(m.allStopped(s.users), deleteTopicCommand(cluster, topic))
-	a := action{
+	return action{
 		objection: m.checkStopped(s.users, topic),
 		instructions: []finding.FixStep{{
 			Text:        s.text,
@@ -49,14 +49,6 @@ func (s deleteInternalTopicStep) plan(m *flowModel) action {
 			Undo:        s.undo,
 		}},
 	}
-	for _, other := range m.OtherFlows() {
-		otherCluster, otherTopic := s.location(other)
-		if isEnabled(other) && otherCluster.Alias == cluster.Alias && otherTopic == topic {
-			a.objection = objectf("This fix is withheld: it would delete %s, which %s uses too. Give each flow its "+
-				"own topic first.", topic, other.Name())
-		}
-	}
-	return a
 }
 
 // apply holds no list of topics, since MirrorMaker 2 creates this one again.

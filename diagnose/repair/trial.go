@@ -113,6 +113,7 @@ func (t *trial) render(fix Fix) finding.Fix {
 		Steps:       joinSeries(t.instructions, t.series),
 		WaitSeconds: int(fix.WaitMs / 1000),
 		NewInput:    fix.NewInput,
+		NextCommand: fix.NextCommand,
 		Parts:       fix.Parts,
 	}
 }

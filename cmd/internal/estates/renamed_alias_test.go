@@ -1,7 +1,6 @@
 package estates
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -18,11 +17,7 @@ func TestRenamedAliasIsAQuestion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A known failure: a question marks no row, so the groups keep their tick below it. The right grade is "right".
-	const known = "ticks a victim of: the source's alias is renamed (billing)"
-	l := r.looks[0]
-	isAsked := strings.HasPrefix(l.screen, "UNKNOWN  main->b: the topics of the earlier alias a get no more records (MM2D-106)\n")
-	if !isAsked || !strings.Contains(l.screen, "exit 3") || l.grade != wrong || l.why != known {
+	if l := r.looks[0]; l.grade != right {
 		t.Errorf("%s (%s):\n%s", l.grade, l.why, l.screen)
 	}
 }

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -80,6 +82,9 @@ func (c *candidate) isPossibleStop() bool {
 
 // explanationsInChecks proposes the first finding that causeRules allow as the cause of effect.
 func (e *explainer) explanationsInChecks(effect *candidate, index candidateIndex) []explanation {
+	if replaced := replacedFlowOf(effect, index); replaced != nil {
+		return []explanation{{strength: causeOfCheck, origin: replaced}}
+	}
 	for _, rule := range rulesOfEffect[effect.finding.Code] {
 		if effect.isUnmetNeed || effect.stopsFirstStep && rule.Cause != codes.PodNotRunning {
 			continue
@@ -91,6 +96,14 @@ func (e *explainer) explanationsInChecks(effect *candidate, index candidateIndex
 		}
 	}
 	return nil
+}
+
+// replacedFlowOf returns the finding that the effect's flow goes on under another alias, or nil. It explains a fault at any link,
+// since the offset syncs are then another flow's.
+func replacedFlowOf(effect *candidate, index candidateIndex) *candidate {
+	return lists.FindOrZero(index.covering(codes.OffsetSyncRewound, effect.finding), func(c *candidate) bool {
+		return c.finding.Kind == syncs.KindAliasReplaced && effect.finding.Stage != finding.StageNone && c.mayExplain(effect)
+	})
 }
 
 func (c *candidate) mayExplain(effect *candidate) bool {

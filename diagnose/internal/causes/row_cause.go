@@ -5,12 +5,14 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // This file chooses the problem that explains a row: the gravest on its chain and, of equals, that of the earliest link.
@@ -21,7 +23,8 @@ type flowFindings struct {
 	wide map[check.Key][]int        // on the flow, a group or a topic, as indexes into Problems.candidates
 	loop *candidate                 // on the flow or on its opposite flow; may be nil
 
-	ignoredSync *candidate // see Problems.ignoredOffsetSync
+	ignoredSync  *candidate // see Problems.ignoredOffsetSync
+	earlierAlias *candidate // the open question whether applications still subscribe to its topics; may be nil
 }
 
 func (p *Problems) findingsOfFlow(f *flow.Flow) flowFindings {
@@ -39,7 +42,17 @@ func (p *Problems) findingsOfFlow(f *flow.Flow) flowFindings {
 			wide[check.KeyOf(x.finding.Flow, x.finding.Subject)] = append(wide[check.KeyOf(x.finding.Flow, x.finding.Subject)], n)
 		}
 	}
-	return flowFindings{own: own, wide: wide, loop: p.loopFinding(f), ignoredSync: p.ignoredOffsetSync(f)}
+	return flowFindings{own: own, wide: wide, loop: p.loopFinding(f), ignoredSync: p.ignoredOffsetSync(f), earlierAlias: p.openAliasQuestion(f)}
+}
+
+func (p *Problems) openAliasQuestion(f *flow.Flow) *candidate {
+	return lists.FindOrZero(p.candidates, func(c *candidate) bool {
+		return c.subject.Flow == f && asksForSubscription(c.finding) && c.acceptReason == "" && c.finding.Severity == finding.Warning
+	})
+}
+
+func asksForSubscription(f *finding.Finding) bool {
+	return f.Slug == slugs.EarlierAlias && f.Kind == finding.KindQuestion
 }
 
 func (p *Problems) loopFinding(f *flow.Flow) *candidate {
@@ -66,6 +79,9 @@ func (p *Problems) causeOf(row flow.GroupPartition, a outcome.Assessment, findin
 	}
 	if cause == nil && findings.ignoredSync != nil && a.Status == finding.PartitionOK && !row.TargetOffset().Known() {
 		return findings.ignoredSync // an expired commit needs no translation, but that is no sign of a working standby
+	}
+	if (cause == nil || cause.finding.Severity == finding.Info) && findings.earlierAlias != nil && replication.MayReadEarlierAlias(row) {
+		cause = findings.earlierAlias
 	}
 	if a.Disposition != finding.DispositionIntended && (cause == nil || cause.finding.Severity < finding.Error) {
 		return cmp.Or(p.missingStreamsState(findings.wide[check.Key{Flow: row.Flow.Name(), Group: row.Group, Part: -1}]), cause)

@@ -135,6 +135,8 @@ func objectionTo(r ruling, a outcome.Assessment, cause *candidate) outcome.Objec
 		return outcome.Info
 	case cause.finding.Severity == finding.Warning && asksIfOffsetIsNeeded(cause.finding):
 		return outcome.Question
+	case asksForSubscription(cause.finding):
+		return outcome.SubscriptionInQuestion
 	case cause.finding.Severity == finding.Warning:
 		return outcome.Warning
 	case cause.finding.Code == codes.StreamsStateMissing:

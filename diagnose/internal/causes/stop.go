@@ -151,7 +151,8 @@ func (c *candidate) stopsFlow() bool {
 	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
 		return fd.Severity == finding.Error
 	}
-	return breakageOf[fd.Code].reach == stops || fd.Kind == syncs.KindPolicyChanged || fd.Kind == worker.KindFreezesAllGroups
+	stoppingKinds := []string{syncs.KindPolicyChanged, syncs.KindAliasReplaced, worker.KindFreezesAllGroups}
+	return breakageOf[fd.Code].reach == stops || slices.Contains(stoppingKinds, fd.Kind)
 }
 
 // groupsAtHome returns the groups that may consume on the source again, and rely on what has stopped for their offsets. known may be nil.

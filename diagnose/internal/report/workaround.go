@@ -32,6 +32,9 @@ func translateWorkaround(rows []causes.Row) *finding.FixStep {
 		return nil
 	}
 	f, needsRewind := rows[0].Partition.Flow, groupsThatNeedRewind(rows)
+	if standing.LaterAliasOf(f) != "" { // its replicas stand still
+		return nil
+	}
 	var helped []string
 	lowers := false
 	for i := range rows {

@@ -3,6 +3,7 @@
 //
 //   - PairOf: whether a flow is a return flow or half of a two-way pair, and whether one of its clusters is lost.
 //   - Of: what a flow is for, and whether production has left its source.
+//   - LaterAliasOf: whether it goes on under another source alias.
 //   - GroupOf: where a group lives, and whether it has moved. RosterOf lists the groups that a flow no longer protects.
 //   - RowOf: what a group has done in one partition of the target.
 //   - ChainOf: the four links by which its offset gets there. JobsOf says the same for the whole flow, and DeadlinesOf how long

@@ -25,6 +25,8 @@ type Facts struct {
 	// IsDerivedTopic is set if the topic is known to be a replica, or one of MirrorMaker 2's own. For a prefix, all topics
 	// that begin with it must be replicas of replicas.
 	IsDerivedTopic bool
+	// AlsoUsedBy names another live flow that writes or reads the topic, if there is one.
+	AlsoUsedBy string
 	// MayLiveThere is set if the group's consumers or offsets on that cluster may be the real ones.
 	MayLiveThere bool
 	// CommitsCheckpoints says whether group offset sync would commit the group's present checkpoints after the effect.
@@ -60,6 +62,7 @@ const (
 	LocksOthersOut
 	RevertedBySync
 	RestartsLoop
+	UsedByLiveFlow
 )
 
 // Judge decides on an effect.
@@ -68,9 +71,7 @@ func Judge(e Effect, facts Facts) Decision {
 	case KindConnector:
 		return judgeConnector(e, facts)
 	case KindTopic:
-		if e.Action == Delete && (e.Object.Name == "" || !facts.IsDerivedTopic) {
-			return Decision{Refusal: MayDeleteOriginal}
-		}
+		return judgeTopic(e, facts)
 	case KindGroup:
 		return judgeGroup(e, facts)
 	case KindACL:
@@ -86,6 +87,17 @@ func unless(isHarmful tristate.Value, refusal Refusal, safe Condition) Decision 
 		return Decision{Refusal: refusal}
 	case tristate.Unknown:
 		return Decision{OnlyIf: safe}
+	}
+	return Decision{}
+}
+
+func judgeTopic(e Effect, facts Facts) Decision {
+	switch {
+	case e.Action != Delete:
+	case e.Object.Name == "" || !facts.IsDerivedTopic:
+		return Decision{Refusal: MayDeleteOriginal}
+	case facts.AlsoUsedBy != "":
+		return Decision{Refusal: UsedByLiveFlow}
 	}
 	return Decision{}
 }

@@ -27,6 +27,7 @@ func TestJudge(t *testing.T) {
 		"deleting a replica":        {do(Delete, Topic("a", "a.orders")), Facts{IsDerivedTopic: true}, passes},
 		"deleting an original":      {do(Delete, Topic("a", "orders")), Facts{}, Decision{Refusal: MayDeleteOriginal}},
 		"deleting without a name":   {do(Delete, Topic("a", "")), Facts{IsDerivedTopic: true}, Decision{Refusal: MayDeleteOriginal}},
+		"deleting a shared topic":   {do(Delete, Topic("a", "syncs")), Facts{IsDerivedTopic: true, AlsoUsedBy: "c->b"}, Decision{Refusal: UsedByLiveFlow}},
 		"starting a standby":        {do(Start, source), Facts{}, passes},
 		"starting the old flow":     {do(Start, source), Facts{Purpose: left}, asksForProduction},
 		"enabling the old flow":     {set("enabled", "true"), Facts{Purpose: left}, asksForProduction},

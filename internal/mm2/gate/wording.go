@@ -16,6 +16,8 @@ func (r Refusal) reason(e Effect, facts Facts) string {
 	case MayDeleteOriginal:
 		return fmt.Sprintf("it would delete %s on %s, which may be an original. Find out what writes to it, and keep it until then.",
 			cmp.Or(o.Name, "a topic"), o.Cluster)
+	case UsedByLiveFlow:
+		return fmt.Sprintf("it would delete %s, which %s uses too. Give each flow its own topic first.", o.Name, facts.AlsoUsedBy)
 	case AgainstRecordsOnly:
 		return fmt.Sprintf("it would set %s, but %s is declared to replicate only records. If groups are to resume on %s, "+
 			"remove that purpose from .mm2doctor.yaml.", e.Field, o.Flow, facts.Target)

@@ -24,26 +24,48 @@ type renamedSource struct {
 	topics, groups []string // the topics have their earlier names on the target
 }
 
-// findEarlierAlias needs the offset syncs, whose topic is named after the target alone, and so outlasts the change. Without their
-// rewind on the target, the other topics may as well come from another region.
 func findEarlierAlias(f *flow.Flow) check.Problem {
+	if p := renamedSourceOf(f); p != nil {
+		return *p
+	}
+	return nil
+}
+
+// MayReadEarlierAlias reports whether the group has an offset in the partition under an earlier alias of the source.
+func MayReadEarlierAlias(row flow.GroupPartition) bool {
+	p := renamedSourceOf(row.Flow)
+	return p != nil && hasOffsetUnder(p.alias, row)
+}
+
+var renamedSourceCache flow.Cache[*renamedSource]
+
+func renamedSourceOf(f *flow.Flow) *renamedSource {
+	return renamedSourceCache.PerFlow(f, findRenamedSource)
+}
+
+// findRenamedSource needs the offset syncs, whose topic is named after the target alone, and so outlasts the change. Without their
+// rewind on the target, the other topics may as well come from another region.
+func findRenamedSource(f *flow.Flow) *renamedSource {
 	policy := f.EffectiveReplicationPolicy()
-	if !policy.PrefixesNames() || standing.ScopeOf(f.Model).IsForMove {
+	if !policy.PrefixesNames() || standing.ScopeOf(f.Model).IsForMove || standing.LaterAliasOf(f) != "" {
 		return nil
 	}
 	for _, alias := range standing.UnknownFeedersOf(f) {
 		p := renamedSource{flow: f, alias: alias}
 		for _, row := range f.GroupPartitions {
-			syncs, earlierName := row.SyncSummary().OrZero(), policy.TargetTopicName(alias, row.Topic)
-			if syncs != nil && syncs.DownstreamRewinds > 0 && f.Dst.CommittedOffset(row.Group, earlierName, row.Part).Known() {
-				p.topics, p.groups = append(p.topics, earlierName), append(p.groups, row.Group)
+			if syncs := row.SyncSummary().OrZero(); syncs != nil && syncs.DownstreamRewinds > 0 && hasOffsetUnder(alias, row) {
+				p.topics, p.groups = append(p.topics, policy.TargetTopicName(alias, row.Topic)), append(p.groups, row.Group)
 			}
 		}
 		if p.topics, p.groups = sorted.Set(p.topics), sorted.Set(p.groups); len(p.groups) > 0 {
-			return p
+			return &p
 		}
 	}
 	return nil
+}
+
+func hasOffsetUnder(alias string, row flow.GroupPartition) bool {
+	return row.Flow.Dst.CommittedOffset(row.Group, row.Flow.EffectiveReplicationPolicy().TargetTopicName(alias, row.Topic), row.Part).Known()
 }
 
 func (p renamedSource) Finding() *finding.Finding {

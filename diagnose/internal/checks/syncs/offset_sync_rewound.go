@@ -52,6 +52,9 @@ func rewindUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownRe
 }
 
 func findRewind(row flow.GroupPartition) check.Problem {
+	if standing.LaterAliasOf(row.Flow) != "" { // the offset syncs are no longer this flow's
+		return nil
+	}
 	if change, isChange := policyChangeOf(row); isChange {
 		return change
 	}
@@ -92,6 +95,9 @@ func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 
 // IsBehindRewind is false once the partition's last rewind no longer concerns the group.
 func IsBehindRewind(row flow.GroupPartition) bool {
+	if standing.LaterAliasOf(row.Flow) != "" {
+		return true
+	}
 	if change, isChange := policyChangeOf(row); isChange && change.mayStillReadEarlierTopic(row) {
 		return true
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 var Checks = []check.Check{
-	missing, location, noSync, stale, notCompacted, syncsRewound, replicatedTwice, secondTopic, syncsDisabled,
+	missing, location, noSync, stale, notCompacted, syncsRewound, laterAlias, replicatedTwice, secondTopic, syncsDisabled,
 	wrongAlias, fragile, shared,
 }
 
