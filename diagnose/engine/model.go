@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/detect"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -73,6 +74,17 @@ func withEmptyState(listed snapshot.Fact[[]snapshot.Group], ids []string) snapsh
 
 // newModel returns the model of a snapshot, with the groups selected that the run is about.
 func newModel(s *snapshot.Snapshot, o Options) *flow.Model { return newModelFor(s, o, o.scope()) }
+
+// modelWithout returns a function that makes the model again, with fewer group partitions.
+func modelWithout(model *flow.Model, o Options) detect.ModelWithout {
+	return func(isLeftOut func(flow.GroupPartition) bool) *flow.Model {
+		scope := standing.ScopeOf(model)
+		scope.IsLeftOut = isLeftOut
+		narrower := newModelFor(model.Snap, o, scope)
+		standing.Narrow(narrower)
+		return narrower
+	}
+}
 
 func (o Options) scope() standing.Scope {
 	expected, _ := flow.CompilePatterns(o.Expect.Groups) // the settings file has refused an invalid one

@@ -33,6 +33,9 @@ func findProblems(s *snapshot.Snapshot, o Options) *causes.Problems {
 	model, notes := modelWithoutLeftoverMembers(s, o)
 	standing.Narrow(model)
 	detected := detect.Run(model, o.OnlyCodes, o.Expect)
+	if o.AcceptReason != nil {
+		detected.SetAcceptedGroupsApart(modelWithout(model, o))
+	}
 	detected.NotChecked = append(detected.NotChecked, notes...)
 	return causes.Explain(model, detected, causes.Overrides{AcceptReason: o.AcceptReason, SeverityOverride: o.SeverityOverride})
 }

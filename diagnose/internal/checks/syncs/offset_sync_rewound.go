@@ -108,17 +108,8 @@ func IsBehindRewind(row flow.GroupPartition) bool {
 func (r syncRewind) affectedRows() []flow.GroupPartition {
 	return lists.Filter(r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part), func(row flow.GroupPartition) bool {
 		isQuestion := !r.DownstreamDecreased && standing.GroupOf(row.Flow, row.Group).MayBeOneOff // MM2D-206 asks it
-		return IsGroupAffectedBySyncRewind(row, r) && !r.costsFewDuplicates(row) && !r.isAcceptedOnlyFor(row) && !isQuestion
+		return IsGroupAffectedBySyncRewind(row, r) && !r.costsFewDuplicates(row) && !isQuestion
 	})
-}
-
-// isAcceptedOnlyFor reports whether an ignore entry names this group. One for the whole topic accepts the finding instead.
-func (r syncRewind) isAcceptedOnlyFor(row flow.GroupPartition) bool {
-	slug := finding.LookupCode(codes.OffsetSyncRewound).Slug
-	if !r.DownstreamDecreased {
-		slug = slugs.SourceReadAgain
-	}
-	return row.Flow.Ignores(slug, row.Group, row.Topic) && !row.Flow.Ignores(slug, "", row.Topic)
 }
 
 // costsFewDuplicates holds after an ordinary crash for a group that has a safe offset, and has hardly consumed since.

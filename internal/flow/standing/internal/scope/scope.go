@@ -16,6 +16,8 @@ type Scope struct {
 	IsExpected func(f *flow.Flow, group string) bool
 	// ReasonToIgnore returns why the operator leaves a group of a flow out of the verdict, or "". It may be nil.
 	ReasonToIgnore func(flow, group string) string
+	// IsLeftOut deselects group partitions, to see what a check finds without them. It may be nil.
+	IsLeftOut func(flow.GroupPartition) bool
 }
 
 // Expects is IsExpected, and false if that is nil.

@@ -96,6 +96,9 @@ func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 			foreign = append(foreign, g.ID)
 		}
 	}
+	if isLeftOut := scope.Of(f.Model).IsLeftOut; isLeftOut != nil {
+		f.GroupPartitions = slices.DeleteFunc(f.GroupPartitions, isLeftOut)
+	}
 	opposite := f.ReverseFlow()
 	isOppositeSelected := opposite != nil && opposite.IsSelected()
 	isWorkerNamed := slices.ContainsFunc(workers, func(id string) bool { return isSpelledOut[id] })
