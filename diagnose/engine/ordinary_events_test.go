@@ -68,6 +68,15 @@ func TestPatternForOneOffGroupsMatchesNoOtherGroup(t *testing.T) {
 	}
 }
 
+// translate has set exact offsets, and its journal is in another directory.
+func TestOffsetsThatTranslateMayHaveSetPointToItsJournal(t *testing.T) {
+	r, _ := Run(livedIn(t, "one-off-groups-set-by-translate"), Options{})
+	fixes := faultsWithCode(r, codes.OffsetSyncRewound)[0].Fixes
+	if len(fixes) != 2 || !strings.Contains(fixes[1].Text, "in the directory of its journal, or add --records") {
+		t.Errorf("got %+v", fixes)
+	}
+}
+
 // A restart of the target's broker has made MirrorMaker 2 send records again, which clears the offset syncs of its checkpoint task.
 func TestIgnoredGroupsComeBackUnderNoOtherCode(t *testing.T) {
 	for _, name := range []string{"one-off-group", "one-off-groups-after-resend"} {

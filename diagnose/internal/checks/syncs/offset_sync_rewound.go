@@ -261,8 +261,9 @@ func (r syncRewind) Fixes(m check.MergedFinding) []repair.Fix {
 			"MirrorMaker 2 does not lower these offsets.", f.Target))
 	}
 	if doubtful := slices.DeleteFunc(slices.Clone(rows), hasNoSignOfSkip); len(doubtful) > 0 {
-		return rewind(doubtful, fmt.Sprintf("The offset of group %s on %s may skip records, and MirrorMaker 2 does not lower it. Set the "+
+		fixes := rewind(doubtful, fmt.Sprintf("The offset of group %s on %s may skip records, and MirrorMaker 2 does not lower it. Set the "+
 			"exact offsets with mm2doctor translate while the group has no members there.", doubtful[0].Group, f.Target))
+		return append(fixes, confirmationOfSetOffsets(doubtful)...)
 	}
 	meanwhile := "outdated but skip nothing"
 	if slices.ContainsFunc(rows, isSkipUncounted) {
@@ -273,6 +274,14 @@ func (r syncRewind) Fixes(m check.MergedFinding) []repair.Fix {
 		"Until then, their offsets on %s are %s. If a group has no offset and no members on "+
 		"the target, set its offset with mm2doctor translate.", r.After.Upstream, f.Source, f.Target, meanwhile)
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.SetExactOffsetsSteps(f, withoutOffset)...)
+}
+
+// confirmationOfSetOffsets is for offsets that have no checkpoint, and so are not MirrorMaker 2's. They may be exact already.
+func confirmationOfSetOffsets(doubtful []flow.GroupPartition) []repair.Fix {
+	if slices.ContainsFunc(doubtful, func(row flow.GroupPartition) bool { return !row.Checkpoint().Absent() }) {
+		return nil
+	}
+	return repair.KafkaFix("If translate has set them already, run diagnose in the directory of its journal, or add --records.", 0)
 }
 
 func skipsRecords(row flow.GroupPartition) bool {
