@@ -126,6 +126,9 @@ func (p *printer) sayOpenQuestion(s *statements) {
 		s.say(term.LabelFix, "Wait for the next checkpoint. It shows whether traffic has just resumed, or checkpoints have stopped.")
 	case q == nil && wait != "":
 		s.say(term.LabelFix, "Wait, and do not fail over yet: MirrorMaker 2 still has work to do.")
+		for _, line := range p.describePendingOneOffGroups() {
+			s.say(term.LabelOr, p.prose(line))
+		}
 	}
 	if len(p.remedies) > 0 { // they stand beside a suspected stop
 		p.sayRemedies(s)

@@ -94,6 +94,7 @@ func (p *printer) describeOtherRows() (notes []string) {
 	awaitsOffset := func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }
 	if hasHeadline && p.report.Summary.Verdict != finding.VerdictBroken && has(awaitsOffset) {
 		notes = append(notes, "Do not fail over while a group has no offset yet.")
+		notes = append(notes, p.describePendingOneOffGroups()...)
 	}
 	if lead != nil && len(lead.Fixes) > 0 && p.recordsCommand() != "" {
 		notes = append(notes, "Add --records to see whether the offsets in doubt are safe.")

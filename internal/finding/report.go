@@ -31,7 +31,8 @@ type Report struct {
 	// SuspectedStop is set if groups wait for a job that shows no progress, and no finding says why.
 	SuspectedStop *SuspectedStop `json:"suspectedStop,omitempty"`
 	// OpenQuestion is set if the verdict or the outcome of a group is unknown, or a stop is suspected, and one more command would decide.
-	OpenQuestion *OpenQuestion `json:"openQuestion,omitempty"`
+	OpenQuestion        *OpenQuestion         `json:"openQuestion,omitempty"`
+	PendingOneOffGroups []PendingOneOffGroups `json:"-"`
 	// Workaround is a command that lets groups fail over before the causes are fixed. It is nil if it would help no group.
 	Workaround *FixStep `json:"now,omitempty"`
 
@@ -350,6 +351,12 @@ const (
 	TopicFilter
 	IgnoreEntryFilter // an ignore entry without rules, which MirrorMaker 2 knows nothing of
 )
+
+// PendingOneOffGroups are groups of one flow that wait for their first offset, and that nobody may start again.
+type PendingOneOffGroups struct {
+	Groups     []string
+	IgnoreLine string // the setting that leaves them, and later groups like them, out of the verdict
+}
 
 // Walk lists the steps that MirrorMaker 2 takes in one flow.
 type Walk struct {

@@ -48,11 +48,13 @@ func Of(d *causes.Diagnosis, o Options) *finding.Report {
 		OpenQuestion:  launch.question(c.question),
 		Workaround:    launch.workaround(firstWorkaround(d)),
 		PastedInputs:  b.PastedInputs,
-		NextCommand:   nextCommand(d, b.Findings),
-		Doubts:        b.doubts.offsets,
-		Walks:         lists.Map(model.Flows, func(f *flow.Flow) finding.Walk { return describeWalk(f, d.Findings) }),
-		Lag:           lag,
-		SkippedGroups: b.SkippedGroups,
+
+		PendingOneOffGroups: pendingOneOffGroups(d.Model, b.Groups),
+		NextCommand:         nextCommand(d, b.Findings),
+		Doubts:              b.doubts.offsets,
+		Walks:               lists.Map(model.Flows, func(f *flow.Flow) finding.Walk { return describeWalk(f, d.Findings) }),
+		Lag:                 lag,
+		SkippedGroups:       b.SkippedGroups,
 	}
 }
 

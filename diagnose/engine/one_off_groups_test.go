@@ -1,0 +1,137 @@
+package engine
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
+)
+
+// A CI job has left ci-smoke-38750e47, which MirrorMaker 2 has yet to find.
+func TestPendingOneOffGroupGetsALineForItsLike(t *testing.T) {
+	const forAll, forOne = "`ignore: [{group: \"ci-smoke-*\", reason: one-off}]`", "`ignore: [{group: ci-smoke-38750e47, reason: one-off}]`"
+	for _, c := range []struct {
+		other    string
+		state    kafka.GroupState
+		expected []string
+		want     string
+	}{
+		{other: "ci-smoke-0a1b2c3d", state: kafka.StateEmpty, want: forAll},
+		{other: "ci-smoke-0a1b2c3d", state: kafka.StateEmpty, expected: []string{"ci-smoke-0a1b2c3d"}, want: forOne},
+		{other: "ci-smoke-0a1b2c3d", state: kafka.StateStable, want: forOne},
+		{other: "ci-smoke-reporter", state: kafka.StateEmpty, want: forOne},
+		{other: "ci-other", state: kafka.StateStable, want: forAll},
+	} {
+		s := livedIn(t, "one-off-group")
+		for i := range s.Clusters { // a group that is on the target too has been synced
+			flows.EditFact(&s.Clusters[i].Groups, func(groups *[]snapshot.Group) {
+				*groups = append(*groups, snapshot.Group{ID: c.other, State: snapshot.KnownFact(c.state)})
+				slices.SortFunc(*groups, func(a, b snapshot.Group) int { return strings.Compare(a.ID, b.ID) })
+			})
+		}
+		r, _ := Run(s, Options{Expect: lint.Expectations{Groups: c.expected}})
+		if got := r.PendingOneOffGroups; len(got) != 1 || got[0].IgnoreLine != c.want {
+			t.Errorf("beside %s (%s, expecting %q): %+v", c.other, c.state, c.expected, got)
+		}
+	}
+}
+
+func TestScreenHasTheLineForAPendingOneOffGroup(t *testing.T) {
+	const advice = "If nobody will start ci-smoke-38750e47 again, put this in .mm2doctor.yaml: `ignore: [{group: \"ci-smoke-*\", reason: one-off}]`."
+	screenOf := func(s *snapshot.Snapshot, ignored ...string) string {
+		r, _ := Run(s, Options{ReasonToIgnoreGroup: ignoringGroups(ignored...)})
+		var screen strings.Builder
+		if err := render.WriteText(&screen, r, render.Options{RerunCommand: "mm2doctor diagnose mm2.properties"}); err != nil {
+			t.Fatal(err)
+		}
+		return strings.Join(strings.Fields(screen.String()), " ")
+	}
+	if screen := screenOf(livedIn(t, "one-off-group"), "workers", "debug-"); !strings.Contains(screen, "Or "+advice) {
+		t.Errorf("alone: %s", screen)
+	}
+	if screen := screenOf(livedIn(t, "one-off-group")); !strings.Contains(screen, advice) {
+		t.Errorf("beside a question: %s", screen)
+	}
+	if screen := screenOf(livedIn(t, "one-off-group", "ci-smoke-38750e47")); strings.Contains(screen, "one-off") {
+		t.Errorf("named: %s", screen)
+	}
+}
+
+func TestOneOffGroupsFireNoCriticalAlert(t *testing.T) {
+	for name, c := range map[string]struct {
+		snapshot string
+		options  Options
+		want     []string
+	}{
+		"pending and in question": {snapshot: "one-off-group"},
+		"pending":                 {"one-off-group", Options{ReasonToIgnoreGroup: ignoringGroups("debug-")}, nil},
+		"after a resend":          {snapshot: "one-off-groups-after-resend"},
+		"ignored":                 {"one-off-groups-after-resend", Options{ReasonToIgnoreGroup: ignoringGroups("debug-", "ci-", "kcat-")}, nil},
+		"expected":                {"one-off-group", Options{Expect: lint.Expectations{Groups: []string{"debug-orders"}}}, []string{"MM2DoctorNoOffset"}},
+	} {
+		c.options.MeasureLag, c.options.LagHistory = true, &lag.History{}
+		r, _ := Run(livedIn(t, c.snapshot), c.options)
+		if got := criticalAlertsOn(t, r); !slices.Equal(got, c.want) {
+			t.Errorf("%s: %q fire", name, got)
+		}
+	}
+}
+
+var (
+	// countSelector finds the selectors of counts in a rule. Each of those rules fires if its count is above 0.
+	countSelector = regexp.MustCompile(`(mm2doctor_(?:groups|findings|partitions))\{([^}]*)\}`)
+	labelMatcher  = regexp.MustCompile(`(\w+)=~?"([^"]*)"`)
+)
+
+// criticalAlertsOn returns the critical alerts on groups, findings and partitions that would fire if the report lasted.
+func criticalAlertsOn(t *testing.T, r *finding.Report) (alerts []string) {
+	t.Helper()
+	var file struct {
+		Groups []struct {
+			Rules []struct {
+				Alert, Expr string
+				Labels      map[string]string
+			}
+		}
+	}
+	text, err := os.ReadFile("../../docs/monitoring/chart/files/alerts.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := yaml.Unmarshal(text, &file); err != nil {
+		t.Fatal(err)
+	}
+	var metrics strings.Builder
+	if err := render.WriteMetrics(&metrics, r, nil); err != nil {
+		t.Fatal(err)
+	}
+	for _, rule := range file.Groups[0].Rules {
+		for _, selector := range countSelector.FindAllStringSubmatch(rule.Expr, -1) {
+			isSelected := func(series string) bool { return isPositiveSeries(series, selector[1], selector[2]) }
+			if rule.Labels["severity"] == "critical" && slices.ContainsFunc(strings.Split(metrics.String(), "\n"), isSelected) {
+				alerts = append(alerts, rule.Alert)
+			}
+		}
+	}
+	return sorted.Set(alerts)
+}
+
+func isPositiveSeries(series, metric, matchers string) bool {
+	isMismatch := func(matcher []string) bool {
+		return matcher[1] != "job" && !regexp.MustCompile(matcher[1]+`="(`+matcher[2]+`)"`).MatchString(series)
+	}
+	isPositive := strings.HasPrefix(series, metric+"{") && !strings.HasSuffix(series, " 0")
+	return isPositive && !slices.ContainsFunc(labelMatcher.FindAllStringSubmatch(matchers, -1), isMismatch)
+}

@@ -1,0 +1,26 @@
+package report
+
+import (
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
+)
+
+// pendingOneOffGroups returns, for each flow that has any, the groups that wait for their first offset and may never need one.
+func pendingOneOffGroups(model *flow.Model, groups []finding.GroupOutcome) (all []finding.PendingOneOffGroups) {
+	for _, f := range model.Flows {
+		var ids []string
+		for i := range groups {
+			g := &groups[i]
+			isPending := g.Flow == f.Name() && g.Outcome == finding.OutcomePending && g.AwaitsOffset
+			if isPending && standing.GroupOf(f, g.Group).MayBeOneOff {
+				ids = append(ids, g.Group)
+			}
+		}
+		if len(ids) > 0 {
+			all = append(all, finding.PendingOneOffGroups{Groups: ids, IgnoreLine: repair.IgnoreOneOffGroupsLine(f, ids)})
+		}
+	}
+	return all
+}

@@ -1,0 +1,17 @@
+package render
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+)
+
+// describePendingOneOffGroups gives the line that ends the wait for groups that nobody may start again, and for later ones like them.
+func (p *printer) describePendingOneOffGroups() []string {
+	return lists.Map(p.report.PendingOneOffGroups, func(pending finding.PendingOneOffGroups) string {
+		return fmt.Sprintf("If nobody will start %s again, put this in .mm2doctor.yaml: %s.",
+			flow.JoinTruncated(pending.Groups, 2), pending.IgnoreLine)
+	})
+}
