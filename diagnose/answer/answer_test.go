@@ -260,3 +260,17 @@ func TestLeadIsListedFirstOfItsSeverity(t *testing.T) {
 		t.Errorf("the basis has changed: %q", got)
 	}
 }
+
+func TestRowHasTheDuplicatesOfItsWorstGroup(t *testing.T) {
+	for _, c := range []struct{ ofAudit, want *finding.CountRange }{
+		{exactly(3), exactly(7)},
+		{finding.CountBetween(2, 40), finding.CountBetween(7, 40)},
+		{finding.CountAtLeast(5), finding.CountAtLeast(7)},
+	} {
+		billing, audit := group("billing", finding.OutcomeResumes, 0), group("audit", finding.OutcomeResumes, 0)
+		audit.Duplicates = c.ofAudit
+		if rows := Of(&finding.Report{Groups: []finding.GroupOutcome{billing, audit}}).Rows; rows[0].Count.String() != c.want.String() {
+			t.Errorf("7 and %s give %s, want %s", c.ofAudit, rows[0].Count, c.want)
+		}
+	}
+}

@@ -15,7 +15,8 @@ type Row struct {
 	State  State
 	Groups []string // the one with the largest part of Count first
 	Total  int      // exceeds len(Groups) if the report names only some of them
-	// Count is the number of records that Effect speaks of, in all groups together.
+	// Count is the number of records that Effect speaks of, in all groups together. Duplicates are those of the worst group:
+	// each application processes only its own.
 	Count *finding.CountRange
 	// DueSeconds is the time within which MirrorMaker 2 should commit the offsets that the groups wait for.
 	DueSeconds int64

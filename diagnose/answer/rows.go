@@ -76,6 +76,14 @@ func (row Row) rank(causes causeIndex) []int64 {
 
 func mostOf(c *finding.CountRange) int64 { return *cmp.Or(c.Max, &c.Min) }
 
+// largerCount returns the range that contains the larger of two numbers.
+func largerCount(a, b *finding.CountRange) *finding.CountRange {
+	if a.Max == nil || b.Max == nil {
+		return finding.CountAtLeast(max(a.Min, b.Min))
+	}
+	return finding.CountBetween(max(a.Min, b.Min), max(*a.Max, *b.Max))
+}
+
 // table merges the rows of single groups.
 type table struct {
 	rows   []*growingRow
@@ -110,7 +118,10 @@ func (t *table) add(one Row, notArriving map[kafka.TopicPartition]*finding.Count
 	row.isStoppedByFinding = row.isStoppedByFinding || one.isStoppedByFinding
 	row.isRightButStopped = row.isRightButStopped && one.isRightButStopped
 	row.Groups, row.Total, row.DueSeconds = append(row.Groups, one.Groups...), row.Total+one.Total, max(row.DueSeconds, one.DueSeconds)
-	if row.Count != nil && one.Effect != NotReplicated {
+	switch {
+	case one.Effect == Duplicates:
+		row.Count = largerCount(row.Count, one.Count)
+	case row.Count != nil && one.Effect != NotReplicated:
 		row.Count.Add(one.Count)
 	}
 	if one.Count != nil && mostOf(one.Count) > row.largestPart { // a screen may have room for no other name

@@ -132,10 +132,7 @@ func (p *printer) describeEffect(row *answer.Row) string {
 		}
 		return describeCount("%s not replicated", count, "record")
 	case answer.Duplicates:
-		if !count.IsExact() && count.Max != nil {
-			count = finding.CountBetween(0, *count.Max)
-		}
-		return describeCount("%s", count, "duplicate")
+		return describeRowDuplicates(count, row.Total > 1)
 	case answer.NotRenewed:
 		if row.Finding == nil { // the stop is only suspected
 			return "right today, may go stale"
@@ -148,6 +145,20 @@ func (p *printer) describeEffect(row *answer.Row) string {
 		}
 	}
 	return effectTexts[row.Effect]
+}
+
+// describeRowDuplicates says that a count is that of the worst group, if the row has several.
+func describeRowDuplicates(count *finding.CountRange, hasSeveralGroups bool) string {
+	switch {
+	case count.IsUnknown(), count.IsZeroCount():
+	case count.Max == nil && hasSeveralGroups:
+		return describeCount("%s in one group", count, "duplicate")
+	case hasSeveralGroups:
+		return describeCount("%s each", finding.CountBetween(0, *count.Max), "duplicate")
+	case count.Max != nil && !count.IsExact():
+		count = finding.CountBetween(0, *count.Max)
+	}
+	return describeCount("%s", count, "duplicate")
 }
 
 func describeCount(format string, count *finding.CountRange, noun string) string {
