@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
@@ -12,6 +11,6 @@ import (
 func (p *printer) describePendingOneOffGroups() []string {
 	return lists.Map(p.report.PendingOneOffGroups, func(pending finding.PendingOneOffGroups) string {
 		return fmt.Sprintf("If nobody will start %s again, put this in .mm2doctor.yaml: %s.",
-			flow.JoinTruncated(pending.Groups, 2), pending.IgnoreLine)
+			joinFirst(p.Screen, pending.Groups, 2), pending.IgnoreLine)
 	})
 }
