@@ -196,3 +196,11 @@ func TestSeveralSourcesAreAQuestion(t *testing.T) {
 		t.Errorf("%s: %s", r.Summary.Verdict, r.Summary.Text)
 	}
 }
+
+// This snapshot does not list the possible sources.
+func TestSeveralSourcesAreAQuestionInAnOlderSnapshot(t *testing.T) {
+	r, _ := Run(livedIn(t, "two-flows-without-alias"), Options{})
+	if fd := flows.FindingOf(r, "MM2D-005"); r.Summary.Verdict != finding.VerdictUnknown || fd.Kind != finding.KindQuestion {
+		t.Errorf("%s: %s", r.Summary.Verdict, r.Summary.Text)
+	}
+}

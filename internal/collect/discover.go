@@ -37,7 +37,7 @@ type DiscoveryResult struct {
 	Flows          []snapshot.Flow
 	Problems       []snapshot.UnresolvedFlow
 	UnknownReasons []snapshot.UnknownReason // reasons why flows may have been missed
-	// The given or discovered aliases; "source" and "target" if unknown.
+	// The given or discovered aliases; "source" and "target" if unknown. Of several flows, they are those of the first.
 	SourceAlias, TargetAlias string
 }
 
@@ -107,14 +107,24 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 	if len(candidates) == 0 {
 		candidates = search.sourceAliases()
 	}
-	for _, a := range candidates {
+	flowFrom := func(a string) snapshot.Flow {
 		props := readTopicNamingProperties(ctx, p, dst, a)
 		b := cmp.Or(p.TargetAlias, targetAlias(src, dst, a, props, beats))
-		if f := search.complete(ctx, discoveredFlow(src, dst, a, b, props)); f.Target != "" {
+		return search.complete(ctx, discoveredFlow(src, dst, a, b, props))
+	}
+	for _, a := range candidates {
+		if f := flowFrom(a); f.Target != "" {
 			out.Flows = append(out.Flows, f)
 		} else {
 			nameless = append(nameless, a)
 		}
+	}
+	if p.SourceAlias == "" {
+		var unconfirmed []snapshot.Flow
+		for _, a := range unconfirmedSourceAliases(src, dst, candidates) {
+			unconfirmed = append(unconfirmed, flowFrom(a))
+		}
+		out.chooseFlows(unconfirmed, func(f snapshot.Flow) bool { return writesSyncsOnSource(ctx, p, src, f) })
 	}
 	out.resolveAliases()
 	if len(nameless) > 0 {
@@ -188,20 +198,8 @@ func hiddenTopicsWarning(ctx context.Context, c *wire.Client, alias string) []sn
 	}}
 }
 
-// resolveAliases sets SourceAlias and TargetAlias. If several flows match and the user gave no source alias, it reports a problem instead.
+// resolveAliases sets SourceAlias and TargetAlias.
 func (d *DiscoveryResult) resolveAliases() {
-	if len(d.Flows) > 1 && d.SourceAlias == "" {
-		as := lists.Map(d.Flows, func(fl snapshot.Flow) string { return fl.Source })
-		d.Problems = append(d.Problems, snapshot.UnresolvedFlow{
-			Code: int(codes.FlowNotFound),
-			Slug: slugs.FlowNotFound,
-			Cause: "the target has topics from several " +
-				"sources, and the addresses do not show which one you specified: " + strings.Join(as, ", "),
-			Fix:      "Specify the source: --source " + as[0] + "=HOST:PORT",
-			Observed: []snapshot.NameValue{{Name: snapshot.PossibleSources, Value: strings.Join(as, ", ")}},
-		})
-		d.Flows = nil
-	}
 	if len(d.Flows) > 0 {
 		d.SourceAlias, d.TargetAlias = d.Flows[0].Source, d.Flows[0].Target
 	}

@@ -83,7 +83,21 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	}
 	s.renameConfigs(src.Alias, cmp.Or(sa, "source"), dst.Alias, cmp.Or(ta, "target"))
 	s.Request.Clusters = []collect.Cluster{src, dst}
+	for _, f := range s.Request.Flows {
+		s.addAlias(src, f.Source)
+		s.addAlias(dst, f.Target)
+	}
 	return ctx.Err()
+}
+
+// addAlias makes an open cluster known under the alias that a further flow gives it.
+func (s *Session) addAlias(c collect.Cluster, alias string) {
+	if _, isKnown := s.ClientConfigs[alias]; isKnown || len(s.Request.Flows) == 1 {
+		return
+	}
+	cfg := s.ClientConfigs[c.Alias]
+	c.Alias, cfg.Alias = alias, alias
+	s.ClientConfigs[alias], s.Request.Clusters = cfg, append(s.Request.Clusters, c)
 }
 
 // isUnreachable reports whether no broker has answered, as opposed to one that has refused the login.

@@ -24,12 +24,25 @@ func findUnresolvedFlow(model *flow.Model, s flow.CheckSubject) check.Problem {
 	if len(model.Snap.UnresolvedFlows) == 0 || findOnlySourceConnector(model, s) != nil {
 		return nil
 	}
-	return unresolvedFlow{model.Snap.UnresolvedFlows[0]}
+	return unresolvedFlow{stored: model.Snap.UnresolvedFlows[0], asksForSource: asksForSource(model)}
+}
+
+// asksForSource reports whether several flows fit the addresses. Older snapshots do not list them; every other search of two
+// addresses that fails lists what it has looked for.
+func asksForSource(model *flow.Model) bool {
+	stored, inputs := model.Snap.UnresolvedFlows[0], model.Snap.Inputs
+	if isOfAddresses := inputs != nil && !inputs.HasConfiguration && !model.IsFromPaste(); isOfAddresses && len(stored.Observed) == 0 {
+		return stored.Slug == slugs.FlowNotFound
+	}
+	return slices.ContainsFunc(stored.Observed, func(v snapshot.NameValue) bool { return v.Name == snapshot.PossibleSources })
 }
 
 // unresolvedFlow is a flow that the user asked for and that was not found. The texts of its cause and fix are stored in
 // the snapshot, because only the code that searched for the flow knows them.
-type unresolvedFlow struct{ stored snapshot.UnresolvedFlow }
+type unresolvedFlow struct {
+	stored        snapshot.UnresolvedFlow
+	asksForSource bool
+}
 
 func (p unresolvedFlow) Finding() *finding.Finding {
 	fd := &finding.Finding{
@@ -39,7 +52,7 @@ func (p unresolvedFlow) Finding() *finding.Finding {
 		Observed:    finding.NamedValues(p.stored.Observed),
 		Consequence: "The flow was not diagnosed.",
 	}
-	if slices.ContainsFunc(p.stored.Observed, func(v snapshot.NameValue) bool { return v.Name == snapshot.PossibleSources }) {
+	if p.asksForSource {
 		fd.Severity, fd.Kind, fd.Title = finding.Warning, finding.KindQuestion, "Several flows lead to the target"
 	}
 	return fd
