@@ -32,6 +32,8 @@ func Decide(row flow.GroupPartition) Decision {
 	switch prediction := Predict(row); {
 	case isJudgedByRecords(row):
 		return d.with(returnFlowOutcome(row))
+	case prediction.Outcome == finding.OutcomeSkipsRecords && standing.Of(row.Flow).MayBeForFailback:
+		return d.unknown("its offset would skip records, but " + row.Flow.Name() + " may only serve a failback, which sets the offsets")
 	case prediction.lacksOffsetOrRecords() && !prediction.LacksRecords():
 		return d.decideWithoutOffset()
 	case prediction.Outcome == finding.OutcomeResumes:

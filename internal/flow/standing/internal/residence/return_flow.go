@@ -38,6 +38,9 @@ func decideReturnFlow(f *flow.Flow) tristate.Value {
 			return tristate.Unknown // a connector that is deployed elsewhere may write checkpoints
 		}
 	}
+	if mayHaveOnlySourceConnector(f) && opposesFlowWithCheckpoints(f) != tristate.No {
+		return tristate.Unknown
+	}
 	// Dedicated mode creates a checkpoint connector for every flow, so only the settings show a return flow.
 	leavesTargetAlone := isSwitchedOff(f, flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled) &&
 		isSwitchedOff(f, flow.SourceConnectorClass, mm2.KeySyncTopicConfigs)
@@ -46,6 +49,13 @@ func decideReturnFlow(f *flow.Flow) tristate.Value {
 		return tristate.No
 	}
 	return opposite.IsGroupOffsetSyncOn()
+}
+
+// mayHaveOnlySourceConnector reports whether the worker's list of connectors could not be read, and nothing else shows a checkpoint
+// connector.
+func mayHaveOnlySourceConnector(f *flow.Flow) bool {
+	isInFile := len(flow.ConnectorConfig(f.Settings().Configured, flow.CheckpointConnectorClass)) > 0
+	return f.RunsOnConnect() && f.RunningConfig.Reason().IsRequestFailure() && !isInFile && !f.CheckpointSummary.Known()
 }
 
 // isKnownReturnFlow takes the word of the history, or of the move that is being made. Only a declaration that names this very flow
