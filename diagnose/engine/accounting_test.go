@@ -79,7 +79,9 @@ func assertSkips(t *testing.T, r *finding.Report, skipped, cause string) *findin
 }
 
 func disablesGroupOffsetSync(fd *finding.Finding) bool {
-	return slices.ContainsFunc(fd.Fixes, func(f finding.Fix) bool { return strings.HasPrefix(f.Text, "Disable group offset sync") })
+	return slices.ContainsFunc(fd.Fixes, func(f finding.Fix) bool {
+		return strings.HasPrefix(f.Text, "Replace group offset sync") && endsInFollow(f)
+	})
 }
 
 func TestOffsetInASecondPassSkipsRecords(t *testing.T) {
@@ -218,7 +220,7 @@ func TestSurplusOnTheTarget(t *testing.T) {
 	r = withSurplus(&snapshot.RecordComparison{TargetOffset: new(int64(1000)), EvidenceLevel: "proved",
 		TargetOnly: &snapshot.TargetOnlyRecords{Highest: 1000, Beyond: 2450, MinSkipped: 1, MaxSkipped: 500}})
 	assertSkips(t, r, "1 to 500", "offset 2410 on b is past target-only records: a.orders-0 has records from offset 1000 on")
-	if steps := flows.FindingOf(r, "MM2D-404").Fixes[0].Steps; !strings.Contains(steps[len(steps)-1].Command, "--allow-rewind --max-duplicates 10000 --apply") {
-		t.Errorf("translate would refuse to hold the group so far back: %s", steps[len(steps)-1].Command)
+	if steps := flows.FindingOf(r, "MM2D-404").Fixes[0].Steps; !strings.Contains(steps[len(steps)-2].Command, "--allow-rewind --max-duplicates 10000 --apply") {
+		t.Errorf("translate would refuse to hold the group so far back: %s", steps[len(steps)-2].Command)
 	}
 }

@@ -294,6 +294,20 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 	return fix
 }
 
+// FollowAfterFix takes the given steps and then starts follow. Without that, no offset advances while group offset sync is off.
+func FollowAfterFix(f *flow.Flow, text string, first ...Step) Fix {
+	fix := KeepStateFix(f, "follow", text, "run mm2doctor follow as a service")
+	fix.Steps = slices.Concat(first, fix.Steps)
+	return fix
+}
+
+// ReplaceSyncByFollowFix is FollowAfterFix for a flow whose group offset sync has to be turned off first.
+func ReplaceSyncByFollowFix(f *flow.Flow, text string, meanwhile ...Step) Fix {
+	fix := FollowAfterFix(f, text, append([]Step{SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "false")}, meanwhile...)...)
+	fix.Mode = "" // that of the flow
+	return fix
+}
+
 // SelectionFlags repeats --group and --topic, so that a command answers the same question.
 func SelectionFlags(scope snapshot.SelectionFlags) string {
 	var flags []string

@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -85,9 +84,8 @@ func (p unconsumedBelowOffset) Fixes(m check.MergedFinding) (fixes []repair.Fix)
 	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, outcome.NextCommitExceedsSafeOffset) {
 		return append(fixes, repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, steps...))...)
 	}
-	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text
-	steps = append([]repair.Step{repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "false")}, steps...)
-	return append(fixes, repair.WithHomeFirst(rows, repair.MM2Fix(text, 0, steps...))...)
+	text = "Replace group offset sync, which would commit the wrong offsets again, by mm2doctor follow. " + text
+	return append(fixes, repair.WithHomeFirst(rows, []repair.Fix{repair.ReplaceSyncByFollowFix(f, text, steps...)})...)
 }
 
 // rewindFlags returns what translate needs to lower the rows' offsets. It refuses to hold a group further back than

@@ -131,14 +131,14 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows, words := m.Flow, m.GroupPartitions(), repair.DeploymentPhrasesFor(m.Flow)
 	const keepDisabled = "Keep group offset sync disabled for now: it would commit %s that skip records (MM2D-404). " +
-		"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow."
+		"Set the offsets, and keep them current with mm2doctor follow."
 	if slices.ContainsFunc(rows, offsetbounds.CheckpointSkipsRecords) {
-		return repair.KafkaFix(fmt.Sprintf(keepDisabled, "checkpoints"), 0, repair.SetExactOffsetsSteps(f, rows)...)
+		return []repair.Fix{repair.FollowAfterFix(f, fmt.Sprintf(keepDisabled, "checkpoints"), repair.SetExactOffsetsSteps(f, rows)...)}
 	}
 	switch others := judgeUnselectedCheckpoints(f); {
 	case len(others.skipping) > 0:
 		text := fmt.Sprintf(keepDisabled, "checkpoints of "+flow.JoinTruncated(others.skipping, 3))
-		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows)...)
+		return []repair.Fix{repair.FollowAfterFix(f, text, repair.SetExactOffsetsSteps(f, rows)...)}
 	case others.hasUnreadGroup:
 		text := "Group offset sync would also commit the checkpoints of the groups that --group leaves out. Their offsets were " +
 			"not read, and they may skip records. Run mm2doctor diagnose on the clusters without --group for the fix."
