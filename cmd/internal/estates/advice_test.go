@@ -20,13 +20,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
-// follower carries out printed steps to the letter. It knows that all groups live on the source, and answers so when it is asked.
+// follower carries out printed steps to the letter. It knows that all groups live on the source, and which of them need no failover,
+// and answers so when it is asked.
 type follower struct {
 	site     *flows.Site
 	scenario *flows.Scenario
 	dir      string   // stands for the working directory
 	settings string   // the path of the settings file, once there is one
 	homes    []string // the groups that it has declared
+	ignored  []string // the entries that it has put under ignore
+	excused  []string // the groups that those are about
 	service  string   // the command of follow, once it runs
 	journals []string // of the commands that have set offsets
 }
@@ -37,6 +40,8 @@ var errNotModelled = errors.New("the estate cannot follow the step")
 var (
 	questionOfHome  = regexp.MustCompile(`homes: \{([^}[]+)\}`)
 	offsetsToDelete = regexp.MustCompile(`--delete-offsets .*?--topic '?([^:' ]+)`)
+	offsetsToReset  = regexp.MustCompile(`--reset-offsets .*?--topic '?([^:' ]+):(\d+)'? --to-earliest`)
+	moreDuplicates  = regexp.MustCompile(`--max-duplicates \d+( --allow-rewind)?`)
 )
 
 // declareHome reports whether the text asks where a group lives.
@@ -54,8 +59,16 @@ func (f *follower) declareHome(text string) (bool, error) {
 	if len(f.homes) == known {
 		return false, nil
 	}
+	return true, f.saveSettings()
+}
+
+func (f *follower) saveSettings() error {
+	text := "ignore: [" + strings.Join(f.ignored, ", ") + "]\n"
+	if len(f.homes) > 0 {
+		text += `homes: {"` + strings.Join(f.homes, `": a, "`) + `": a}`
+	}
 	f.settings = filepath.Join(f.dir, ".mm2doctor.yaml")
-	return true, os.WriteFile(f.settings, []byte(`homes: {"`+strings.Join(f.homes, `": a, "`)+`": a}`), 0o600)
+	return os.WriteFile(f.settings, []byte(text), 0o600)
 }
 
 // arguments returns those of a printed command of mm2doctor, as if it ran in the working directory.
@@ -94,6 +107,10 @@ func (f *follower) do(step finding.FixStep, of *finding.Finding) (err error) {
 			e.StartMirrorMaker()
 			return
 		}
+		if removesQuota(step) {
+			e.SetProduceQuota(0)
+			return
+		}
 		createConnector(e, step.Properties)
 		for _, effect := range step.Effects {
 			if !apply(e, effect, step.Command, of) {
@@ -104,8 +121,12 @@ func (f *follower) do(step finding.FixStep, of *finding.Finding) (err error) {
 	return err
 }
 
+func removesQuota(step finding.FixStep) bool {
+	return strings.Contains(step.Command, "--delete-config producer_byte_rate")
+}
+
 // setOffsets runs the real command, and confirms its plan. Of follow, it runs one round. After a partial result, the
-// verification shows what is left.
+// verification shows what is left. If a refusal offers more duplicates, it accepts those.
 func (f *follower) setOffsets(command string, effects []gate.Effect) error {
 	args, err := f.arguments(command)
 	if err != nil {
@@ -126,16 +147,26 @@ func (f *follower) setOffsets(command string, effects []gate.Effect) error {
 	}
 	onConsumers(gate.Stop)
 	defer onConsumers(gate.Start)
-	var out bytes.Buffer
-	streams := streamsOf(f.site, &out)
-	streams.Err = &out
-	if code := cmd.Main(append(args, "--yes", "--journal", journal), streams); code != 0 && code != exit.Partial {
-		return &refusal{args[0], code, out.String()}
+	args = append(args, "--yes", "--journal", journal)
+	code, output := f.run(args)
+	if offer := moreDuplicates.FindString(strings.Join(strings.Fields(output), " ")); code == exit.Refused && offer != "" {
+		code, output = f.run(append(args, strings.Fields(offer)...))
+	}
+	if code != 0 && code != exit.Partial {
+		return &refusal{args[0], code, output}
 	}
 	if info, err := os.Stat(journal); err == nil && !info.IsDir() { // a command that changes nothing writes none, and follow a directory
 		f.journals = append(f.journals, journal)
 	}
 	return nil
+}
+
+func (f *follower) run(args []string) (exitCode int, output string) {
+	var out bytes.Buffer
+	streams := streamsOf(f.site, &out)
+	streams.Err = &out
+	exitCode = cmd.Main(args, streams)
+	return exitCode, out.String()
 }
 
 // refusal is the failure of a printed command.
@@ -246,7 +277,7 @@ func controlConnector(e *flows.Estate, c flows.Connector, action gate.Action) {
 
 func applyToGroup(e *flows.Estate, effect gate.Effect, command string) bool {
 	side, group := sideOf(effect), effect.Object.Name
-	deletions := offsetsToDelete.FindAllStringSubmatch(command, -1)
+	deletions, resets := offsetsToDelete.FindAllStringSubmatch(command, -1), offsetsToReset.FindAllStringSubmatch(command, -1)
 	switch {
 	case effect.Action == gate.Stop:
 		e.StopApp(side, group)
@@ -255,6 +286,10 @@ func applyToGroup(e *flows.Estate, effect gate.Effect, command string) bool {
 	case effect.Action == gate.Rewind && side == flows.Target && deletions != nil:
 		for _, deletion := range deletions {
 			e.DeleteTargetOffsetsIn(group, deletion[1])
+		}
+	case effect.Action == gate.Rewind && side == flows.Target && resets != nil:
+		for _, reset := range resets {
+			e.ResetToEarliest(group, reset[1]+"-"+reset[2])
 		}
 	default:
 		return false

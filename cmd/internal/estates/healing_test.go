@@ -163,11 +163,19 @@ func (h *healer) followFixes(s screen) (wait time.Duration, didAct bool, _ error
 	hasChanged := false
 	if len(remedies) == 0 || answer.Of(s.report).Lead == nil {
 		text := s.beside(term.LabelFix)
-		if hasChanged = h.startIfTold(text); !hasChanged && len(remedies) == 0 && text != "" && !s.asksToWait() {
+		if hasChanged = h.followProse(text, nil); !hasChanged && len(remedies) == 0 && text != "" && !s.asksToWait() {
 			h.proseFixes++
 		}
 	}
+	didAct = h.grantReadIfTold(s.text)
 	for _, remedy := range remedies {
+		groups := groupsOf(s, remedy)
+		if isIgnored, err := h.answerWithIgnore(s, remedy, groups); err != nil {
+			return 0, false, err
+		} else if isIgnored {
+			didAct = true
+			continue
+		}
 		hasAnswered, err := h.declareHome(remedy.Fix.Text)
 		if didAct = didAct || hasAnswered; err != nil {
 			return 0, false, err
@@ -176,7 +184,7 @@ func (h *healer) followFixes(s screen) (wait time.Duration, didAct bool, _ error
 			remedy.Fix = all[1] // the step for its answer
 		}
 		wait = max(wait, time.Duration(remedy.Fix.WaitSeconds)*time.Second)
-		changed, err := h.followFix(remedy)
+		changed, err := h.followFix(remedy, groups)
 		if hasChanged = hasChanged || changed; err != nil {
 			return 0, false, err
 		}
@@ -185,12 +193,20 @@ func (h *healer) followFixes(s screen) (wait time.Duration, didAct bool, _ error
 	return wait, didAct || hasChanged, nil
 }
 
+func groupsOf(s screen, remedy answer.Remedy) (groups []string) {
+	for _, cause := range remedy.Causes {
+		groups = append(groups, answer.Of(s.report).GroupsOf(cause)...)
+	}
+	return groups
+}
+
 // followFix reports whether it has changed the estate.
-func (h *healer) followFix(remedy answer.Remedy) (bool, error) {
+func (h *healer) followFix(remedy answer.Remedy, groups []string) (bool, error) {
 	fix := remedy.Fix
+	didAct := h.followProse(fix.Text, groups)
 	if !slices.ContainsFunc(fix.Steps, changesSomething) {
 		count(&h.proseFixes, !questionOfHome.MatchString(fix.Text))
-		return h.startIfTold(fix.Text), nil
+		return didAct, nil
 	}
 	h.countTakenBack(fix)
 	for _, step := range fix.Steps {
@@ -202,17 +218,7 @@ func (h *healer) followFix(remedy answer.Remedy) (bool, error) {
 }
 
 func changesSomething(step finding.FixStep) bool {
-	return len(step.Effects) > 0 || len(step.Properties) > 0
-}
-
-// startIfTold follows the advice to start MirrorMaker 2, which has no command. It reports whether it did.
-func (h *healer) startIfTold(text string) (didAct bool) {
-	h.site.With(func(e *flows.Estate) {
-		if didAct = e.IsDown() && shows(text, flows.StartsMirrorMaker); didAct {
-			e.StartMirrorMaker()
-		}
-	})
-	return didAct
+	return len(step.Effects) > 0 || len(step.Properties) > 0 || removesQuota(step)
 }
 
 func (h *healer) countTakenBack(fix *finding.Fix) {
@@ -260,6 +266,9 @@ func (h *healer) countNewSkips() {
 func (h *healer) judge() {
 	var remaining flows.Victims
 	h.site.With(func(e *flows.Estate) { remaining = e.RemainingHarm() })
+	for _, group := range h.excused {
+		delete(remaining, group)
+	}
 	fmt.Fprintln(&h.log, "still harmed:", remaining)
 	switch {
 	case len(remaining) > 0 && h.isNarrowed:
