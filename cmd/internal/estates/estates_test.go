@@ -19,6 +19,7 @@ var (
 	shown     = flag.Uint("show", 3, "how many kinds of failure TestMeasure shrinks and prints")
 	mixNumber = flag.Int("mix", 1, "the mix of estates that TestMeasure plays: 1, or 2 for those with a past")
 	withLaws  = flag.Bool("laws", false, "whether TestMeasure also compares plain diagnose with diagnose --records")
+	onlyCause = flag.String("cause", "", "the name of a cause that TestMeasure plants alone, in estates of the first mix")
 	keptIn    = flag.String("keep", "", "a directory in which TestMeasure writes the failures of each estate, as SEED.txt")
 )
 
@@ -58,6 +59,14 @@ func TestMeasure(t *testing.T) {
 	}
 	m := wholeMeasure(*mixNumber, *firstSeed, *estates)
 	m.checksLaws = *withLaws
+	if *onlyCause != "" {
+		cause := flows.CauseNamed(*onlyCause)
+		if cause == nil {
+			t.Fatalf("no cause has the name %q", *onlyCause)
+		}
+		const seedsToFit = 20 // DrawWith goes on to the next seed, and must not reach that of another estate
+		m.draw = func(seed uint64) *flows.Scenario { return flows.DrawWith(cause, seed*seedsToFit) }
+	}
 	results := m.playAll(t)
 	kinds := failuresByKind(results)
 	fmt.Printf("%s\n%s", scoreOf(results), listKinds(kinds))

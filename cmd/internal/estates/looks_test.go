@@ -164,6 +164,9 @@ func (o *observer) look(v view, m moment) (look, error) {
 		t.hideUnseen()
 	}
 	l := look{view: v, moment: m, mark: t.grade(s), hasUnseenHarm: len(t.unseen) > 0, passesUnseen: len(t.unseen) > 0 && s.exitCode == 0}
+	if l.grade == falseAlarm && !t.seesWorker && s.asksForWorker() && o.isEndedByWorker(v) {
+		l.grade = deciding
+	}
 	if o.checksLaws && !v.isForGroup {
 		l.breach = breachOf(o.scenario, s, func() screen { return diagnose(o.site, append(args, "--records")) })
 	}
@@ -173,6 +176,15 @@ func (o *observer) look(v view, m moment) (look, error) {
 	return l, nil
 }
 
+// isEndedByWorker reports whether the Connect URL, which a screen has asked for, gives exit code 0.
+func (o *observer) isEndedByWorker(v view) bool {
+	args, err := o.site.Arguments(flows.ConnectURL)
+	if v.isForGroup {
+		args = append(args, "--group", o.group)
+	}
+	return err == nil && diagnose(o.site, args).exitCode == 0
+}
+
 func (o *observer) truthAt(v view, m moment) truth {
 	t := truth{seesWorker: o.scenario.SeesWorker(v.input), hasOldBugs: o.scenario.Release == "3.6.2", hasCrashed: o.scenario.HasCrashed(),
 		isAfterCure: m.isAfterCure, sinceCure: o.scenario.LookDelay(m.look()), slack: o.scenario.Slack()}
@@ -180,7 +192,8 @@ func (o *observer) truthAt(v view, m moment) truth {
 		if o.fatesAt != e.Elapsed() {
 			o.fates, o.fatesAt = e.Fates(), e.Elapsed()
 		}
-		t.fates, t.isStarting = maps.Clone(o.fates), e.IsStarting()
+		t.fates, t.isStarting, t.sinceStart = maps.Clone(o.fates), e.IsStarting(), e.SinceStart()
+		t.isWorkerDead = e.IsDown() && v.input == flows.ConnectURL
 	})
 	at := m.look()
 	if t.unavoidable = maps.Clone(o.outcome.ByDesign[at]); m.isAfterCure {
@@ -190,6 +203,7 @@ func (o *observer) truthAt(v view, m moment) truth {
 		c := presentCause{Cause: p.Cause, victims: flows.Victims{}, harmsLater: flows.Victims{}}
 		if !m.isAfterCure {
 			c.age, c.dueAfter = o.scenario.LookAt(at)-p.At, o.scenario.DueAfter(p.Cause, t.seesWorker)
+			c.isInNoInput = !o.scenario.CanShow(p.Cause)
 			maps.Copy(c.victims, o.outcome.Victims[i][at])
 			for _, victims := range o.outcome.Victims[i][at:] {
 				maps.Copy(c.harmsLater, victims)

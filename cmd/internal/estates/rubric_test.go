@@ -51,9 +51,12 @@ type truth struct {
 	// unseen has the harm that only unreadable records would show. It is not in fates, nor among the victims.
 	unseen     flows.Victims
 	seesWorker bool
-	isStarting bool
-	hasOldBugs bool // the release has KAFKA-15905, which any restart sets off
-	hasCrashed bool // in its past, which has rewound the offset syncs
+	// isWorkerDead means that the only input is a URL at which nothing answers.
+	isWorkerDead bool
+	isStarting   bool
+	sinceStart   time.Duration // of MirrorMaker 2's tasks; 0 if that is long ago
+	hasOldBugs   bool          // the release has KAFKA-15905, which any restart sets off
+	hasCrashed   bool          // in its past, which has rewound the offset syncs
 	// isAfterCure means that causes has the cured ones, without victims. Their traces may remain.
 	isAfterCure bool
 	sinceCure   time.Duration
@@ -67,12 +70,13 @@ type presentCause struct {
 	// harmsLater has the groups that are victims at this look or a later one.
 	harmsLater    flows.Victims
 	age, dueAfter time.Duration
+	isInNoInput   bool
 }
 
 // isDue reports whether the cause must show. One that shows only by a missed round needs a victim that has missed something.
 func (c presentCause) isDue() bool {
 	hasLeftTrace := c.dueAfter == 0 || len(c.victims.Of(^flows.NotRenewed)) > 0
-	return c.age >= c.dueAfter && hasLeftTrace
+	return c.age >= c.dueAfter && hasLeftTrace && !c.isInNoInput
 }
 
 func (t truth) String() string {
@@ -140,6 +144,8 @@ func (t truth) grade(s screen) mark {
 		return markf(unscored, "the target lacks records that the groups have consumed")
 	case len(losing) > 0:
 		return t.gradeWaiting(s)
+	case len(t.fates) == 1 && t.hasGroup(func(f flows.Fate) bool { return f.HasNoCommit }):
+		return markf(unscored, "the named group has no commit")
 	case t.hasGroup(func(f flows.Fate) bool { return f.LacksNewPartition }):
 		return markf(unscored, "the target lacks a partition in which a group has no commit yet")
 	}
@@ -162,7 +168,8 @@ func (t truth) gradeWaiting(s screen) mark {
 
 func (t truth) gradeHealthy(s screen) mark {
 	isCureUnderWay := t.isAfterCure && t.sinceCure < flows.Round+t.slack+time.Minute // a restart takes its time too
-	if mayWait := s.isPending() && isCureUnderWay; s.exitCode != 0 && !mayWait {
+	hasJustStarted := t.sinceStart > 0 && t.sinceStart < flows.Round+t.slack
+	if mayWait := s.isPending() && (isCureUnderWay || hasJustStarted); s.exitCode != 0 && !mayWait {
 		return markf(falseAlarm, "exit code %d%s", s.exitCode, listCodes(t.alarmsBeyondDesign(s)))
 	}
 	if untrue := t.untrueAlarms(s); len(untrue) > 0 {
@@ -190,7 +197,7 @@ func (t truth) gradeFault(s screen, required []presentCause) mark {
 	for _, c := range required {
 		switch isHidden := !t.seesWorker && c.Trace != flows.InOffsets && c.Trace != flows.InLag; {
 		case s.names(c.Cause) && s.hasFixFor(c.Cause):
-		case isHidden && s.asksForWorker():
+		case isHidden && s.asksForWorker(), t.isWorkerDead && s.asksForAddresses():
 			result.grade, hidden = deciding, append(hidden, c.Cause)
 		case s.names(c.Cause):
 			return markf(wrong, "has no fix for: %s", c.Name)
@@ -245,6 +252,9 @@ func (t truth) untrueAlarms(s screen) []finding.Code {
 	})
 }
 
+// outweighsLackOfOffset is the harm of a cause beside which a row must not only say that MirrorMaker 2 cannot translate the offset.
+const outweighsLackOfOffset = flows.Skips | flows.Misses | flows.LacksOffset
+
 // faultOfRow returns "" if the group's row has a cause that harms it, or a tick if none does. A hidden cause need not be in the row.
 func (t truth) faultOfRow(s screen, group string, hidden []*flows.Cause) string {
 	row, hasRow := s.rows[group]
@@ -269,6 +279,7 @@ func (t truth) faultOfRow(s screen, group string, hidden []*flows.Cause) string 
 	hasOwnWarning := row.Finding != nil && t.isOfDesign(row.Finding.Code, fate)
 	switch {
 	case hasOwnWarning && t.unavoidable[group]&flows.Repeats != 0: // that harms it too
+	case hasOwnWarning && fate.Harm&flows.LacksOffset != 0 && harming != nil && harming.victims[group]&outweighsLackOfOffset == 0:
 	case harming != nil && isTicked:
 		return fmt.Sprintf("ticks a victim of: %s (%s)", harming.Name, group)
 	case harming != nil:

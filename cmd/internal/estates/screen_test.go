@@ -125,3 +125,8 @@ func (s screen) hasFixFor(c *flows.Cause) bool {
 
 // asksForWorker reports whether the screen has the command that reads what two addresses do not show.
 func (s screen) asksForWorker() bool { return shows(s.text, `mm2doctor diagnose .*--connect-url`) }
+
+// asksForAddresses reports whether an error message says how to read the clusters without their worker.
+func (s screen) asksForAddresses() bool {
+	return s.report == nil && shows(s.text, `--source .*--target`)
+}
