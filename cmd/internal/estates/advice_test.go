@@ -98,7 +98,12 @@ func (f *follower) arguments(command string) ([]string, error) {
 func (f *follower) do(step finding.FixStep, of *finding.Finding) (err error) {
 	command := step.PlainCommand()
 	if strings.HasPrefix(command, "mm2doctor translate") || strings.HasPrefix(command, "mm2doctor follow") {
-		return f.setOffsets(command, step.Effects)
+		for one := range strings.SplitSeq(command, " &&\n") {
+			if err := f.setOffsets(one, step.Effects); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
 	f.site.With(func(e *flows.Estate) {
 		if strings.HasPrefix(step.Text, "upgrade ") {

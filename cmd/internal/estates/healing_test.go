@@ -269,6 +269,9 @@ func (h *healer) judge() {
 	for _, group := range h.excused {
 		delete(remaining, group)
 	}
+	if h.service != "" { // the estate only knows whether MirrorMaker 2 renews an offset
+		remaining = remaining.Of(^flows.NotRenewed)
+	}
 	fmt.Fprintln(&h.log, "still harmed:", remaining)
 	switch {
 	case len(remaining) > 0 && h.isNarrowed:

@@ -13,7 +13,7 @@ import (
 const (
 	letsGroupsConsume = `^(Before a failover, l|L)et the groups?\b[^.]*\b(consum\w+|catch up)\b`
 	startsBrokers     = `Start the brokers of b that host`
-	grantsRead        = `Grant mm2doctor Read on the replicated topics`
+	grantsRead        = `[Gg]rant mm2doctor Read on the replicated topics`
 )
 
 // followProse takes the groups that the screen gives for the fix. It reports whether it has changed the estate.

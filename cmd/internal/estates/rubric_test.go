@@ -159,6 +159,9 @@ func (t truth) gradeWaiting(s screen) mark {
 	if untrue := t.untrueAlarms(s); len(untrue) > 0 {
 		return markf(wrong, "names what was not planted:%s", listCodes(untrue))
 	}
+	if !t.seesWorker && s.asksForWorker() { // a filter looks the same
+		return mark{grade: deciding}
+	}
 	isLedByWarning := strings.HasPrefix(s.text, "DEGRADED")
 	if !s.isPending() && !s.asksToWait() && !isLedByWarning {
 		return markf(wrong, "does not say to wait: %s", s.verdict())
@@ -168,8 +171,7 @@ func (t truth) gradeWaiting(s screen) mark {
 
 func (t truth) gradeHealthy(s screen) mark {
 	isCureUnderWay := t.isAfterCure && t.sinceCure < flows.Round+t.slack+time.Minute // a restart takes its time too
-	hasJustStarted := t.sinceStart > 0 && t.sinceStart < flows.Round+t.slack
-	if mayWait := s.isPending() && (isCureUnderWay || hasJustStarted); s.exitCode != 0 && !mayWait {
+	if mayWait := s.isPending() && (isCureUnderWay || t.hasJustStarted()); s.exitCode != 0 && !mayWait {
 		return markf(falseAlarm, "exit code %d%s", s.exitCode, listCodes(t.alarmsBeyondDesign(s)))
 	}
 	if untrue := t.untrueAlarms(s); len(untrue) > 0 {
@@ -180,6 +182,8 @@ func (t truth) gradeHealthy(s screen) mark {
 	}
 	return t.gradeRows(s, mark{grade: right}, nil)
 }
+
+func (t truth) hasJustStarted() bool { return t.sinceStart > 0 && t.sinceStart < flows.Round+t.slack }
 
 func listCodes(all []finding.Code) (text string) {
 	for _, code := range slices.Compact(slices.Sorted(slices.Values(all))) {
@@ -284,6 +288,7 @@ func (t truth) faultOfRow(s screen, group string, hidden []*flows.Cause) string 
 		return fmt.Sprintf("ticks a victim of: %s (%s)", harming.Name, group)
 	case harming != nil:
 		return fmt.Sprintf("gives another cause to a victim of: %s (%s)", harming.Name, group)
+	case row.State == answer.Pending && t.hasJustStarted():
 	case !isTicked && !mayBeHarmed && !hasOwnWarning:
 		return fmt.Sprintf("marks a group that no cause harms (%s)", group)
 	}
