@@ -28,6 +28,10 @@ func rangeBeforeSyncs(row flow.GroupPartition, from int64) (_ loss.Hole, exists 
 	if trust == checkpoint.LowerBound && isOfThisLog {
 		start.Target = c.Downstream
 	}
+	// An offset that translate or follow has set is such a bound too, and a group that was never translated has no other.
+	if offset := row.TargetOffset().OrZero(); offset <= oldest.Target && IsTargetOffsetProved(row) {
+		start.Target = max(start.Target, offset)
+	}
 	return loss.Between(start, oldest), true
 }
 
@@ -52,7 +56,7 @@ func UnexplainedBeforeSyncs(row flow.GroupPartition) (offsets int64) {
 	return before.Size()
 }
 
-// shownByCheckpoint is rangeBeforeSyncs, if the checkpoint bounds it and replication has not gone back into it.
+// shownByCheckpoint is rangeBeforeSyncs, if the checkpoint or a proved offset bounds it and replication has not gone back into it.
 func shownByCheckpoint(row flow.GroupPartition, from int64) (_ loss.Hole, isShown bool) {
 	before, exists := rangeBeforeSyncs(row, from)
 	if !exists || before.Target.Start == 0 {
