@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // replicationStart returns the source and target offsets at which the source connector began to replicate the
@@ -91,6 +92,11 @@ func compareWithStart(row flow.GroupPartition, b *Bounds) (missing *finding.Coun
 	}
 	why += fmt.Sprintf("; %s has no record for %s of them", f.Target, finding.FormatCount(gap.Size()))
 	least := max(gap.MissingFrom(from, row.HoleExcuse()).Min, min(gap.Size(), compared.Absent.Dropped.Min))
+	// The group's next record is on the target, so this is a gap like any other, and one that fits the markers changes no verdict.
+	fitsMarkers := !gap.ExceedsMarkers() && row.IsSourceCompacted() == tristate.No && losesOffsetsHarmlessly(row)
+	if least == 0 && fitsMarkers && row.HoleExcuse().ExpectsEveryRecord() {
+		return nil, ""
+	}
 	if least == 0 || !row.HoleExcuse().ExpectsEveryRecord() {
 		return nil, why + ", which transactions, compaction or a transform may explain; mm2doctor compare shows whether any is missing"
 	}
