@@ -52,7 +52,8 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	p.cause = p.findCause(taskStart)
 	isOverdue := backlog.State == lag.Stalled && backlogDeadline(f, backlog).FitsIn(p.idleMs)
 	cannotBegin := p.cause == causeNoResetPolicy && !backlog.HasAdvanced
-	if !isOverdue && !cannotBegin {
+	isWithoutWorker := p.cause == causeWorkerLeft && backlog.State == lag.Stalled // Connect's word needs no deadline
+	if !isOverdue && !cannotBegin && !isWithoutWorker {
 		return nil
 	}
 	return p

@@ -27,3 +27,9 @@ func awaitReassignmentFix(f *flow.Flow, r *activity.Reassignment) []repair.Fix {
 	text := fmt.Sprintf("Wait for up to %s, until Connect reassigns the tasks. Restarting a connector or task does not help.", finding.FormatAge(waitMs))
 	return repair.MM2Fix(text, waitMs)
 }
+
+// awaitsWorker reports whether Connect's own state explains the partition's backlog.
+func awaitsWorker(row flow.GroupPartition) bool {
+	p, isOverdue := findOverdueBacklog(row).(overdueBacklog)
+	return isOverdue && p.cause == causeWorkerLeft
+}
