@@ -221,10 +221,7 @@ func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Set converters on the checkpoint connector. Without them it uses the worker's converters, which may " +
 		"write JSON."
 	setConverters := repair.MM2Fix(text, wait, byteArrayConvertersStep(f, flow.CheckpointConnectorClass))
-	if len(p.checkpoints.Newest) > 0 {
-		// Valid checkpoints exist, so another producer is likelier than a wrong converter.
-		return append(stopProducer, setConverters...)
-	}
+	// Valid checkpoints may be from before a redeployment, so they do not speak for the fix that deletes data.
 	return append(setConverters, stopProducer...)
 }
 
