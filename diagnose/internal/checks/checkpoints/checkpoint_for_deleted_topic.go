@@ -130,6 +130,15 @@ func (p staleCheckpoints) Finding() *finding.Finding {
 	fd.AddEvidence("C of "+c.Group, fmt.Sprintf("%s-%d: %s", c.Topic, c.Partition, f.Model.FormatCheckpoint(*c)))
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
 	fd.Confirm(repair.DescribeTopicCommand(f.Dst, p.topics[0].topic, "that the topic does not exist"))
+	if !slices.ContainsFunc(p.topics, p.lacksReplica) {
+		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		fd.Title = "Old checkpoints have another name for {topic}"
+		fd.Cause = fmt.Sprintf("%s contains %s for %s, from a time when the checkpoint connector had another replication policy",
+			f.CheckpointsTopic, finding.CountWithNoun(count, "checkpoint"), names)
+		fd.Consequence = "The groups get their offsets under the right names. A task that loads the old checkpoints logs `Unable to sync " +
+			"offsets for consumer group` for them."
+		return fd
+	}
 	if !p.isCommitted {
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
 		fd.Consequence = "Tools that translate offsets from checkpoints still list the deleted topics."
@@ -146,6 +155,12 @@ func (p staleCheckpoints) Finding() *finding.Finding {
 		"Since version 3.4.0, MirrorMaker 2 keeps logging `Unable to sync offsets for consumer group`. The group's " +
 		"other offsets are still committed."
 	return fd
+}
+
+// lacksReplica is false if the flow replicates the topic under another name.
+func (p staleCheckpoints) lacksReplica(t missingTopic) bool {
+	f, replica := p.flow, p.flow.TargetTopicName(t.upstream)
+	return replica == t.topic || !f.Dst.LookupTopic(replica).Known() || !f.Src.LookupTopic(t.upstream).Known()
 }
 
 // subjects returns the distinct pairs of group and source topic, and the number of checkpoints.

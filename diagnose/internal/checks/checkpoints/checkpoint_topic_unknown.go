@@ -58,8 +58,9 @@ func (p recentNameMismatch) Finding() *finding.Finding {
 	return fd
 }
 
-func (recentNameMismatch) Fixes(check.MergedFinding) []repair.Fix {
-	return repair.KafkaFix("Is the change still being applied? If not, run diagnose again in a minute for the fix.", flow.StartupGraceMs)
+func (p recentNameMismatch) Fixes(check.MergedFinding) []repair.Fix {
+	text := "Is the change still being applied? If not, give the checkpoint connector the policy of the source connector."
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), configureConnectorStep(namingMismatch(p.flow).requiredSettings))
 }
 
 // namesUnknownReason returns why the topic names in the checkpoints cannot be compared with the target's topics, or nil if
@@ -229,9 +230,9 @@ func (p misnamedCheckpoints) describePolicies(fd *finding.Finding) {
 	}
 }
 
-// Fixes gives both connectors the same replication policy, then deletes the misnamed checkpoints, which 3.7.1+ would
-// reload (KAFKA-19107). The policy is set before the connector is stopped: before Connect 3.5, stopping means deleting
-// the connector.
+// Fixes gives both connectors the same replication policy. From 3.7.1 on, a task reloads the misnamed checkpoints (KAFKA-19107), so
+// they are deleted unless they name topics that do not exist, and their commits therefore fail. The policy is set before the connector
+// is stopped: before Connect 3.5, stopping means deleting the connector.
 func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	settings := p.conflict.requiredSettings
@@ -251,10 +252,18 @@ func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 			Undo:       "restore the previous lines",
 		}
 	}
-	text := "Give the checkpoint connector the policy that produces the existing topic names. Then delete the wrong checkpoints, " +
-		"which a task would load and commit again."
+	text := "Give the checkpoint connector the policy that produces the existing topic names."
+	if len(p.missing) > 0 && !stillNamesExistingTopic(f, p.missing) && !slices.ContainsFunc(p.missing, p.lacksReplica) {
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), setPolicy)
+	}
+	text += " Then delete the wrong checkpoints, which a task would load and commit again."
 	steps := append([]repair.Step{setPolicy}, recreateCheckpointsTopicSteps(f)...)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+func (p misnamedCheckpoints) lacksReplica(t missingTopic) bool {
+	_, exists := findTargetUnderOtherPolicy(p.flow, t.upstream, t.topic)
+	return !exists
 }
 
 // inferredPolicy infers the replication policy settings from the names of a source topic and its target topic.

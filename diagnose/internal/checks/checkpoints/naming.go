@@ -40,10 +40,10 @@ func namingMismatch(f *flow.Flow) namingConflict {
 	} else {
 		n.maybe = src.Class != chk.Class
 	}
-	if configuredAt := f.RunningConfig.OrZero().Time; configuredAt > 0 && f.Model.SnapshotEndMs-configuredAt < flow.StartupGraceMs {
-		return namingConflict{isRecent: n.proved}
-	}
 	n.evidence, n.requiredSettings = differingPolicySettings(f)
+	if configuredAt := f.RunningConfig.OrZero().Time; configuredAt > 0 && f.Model.SnapshotEndMs-configuredAt < flow.StartupGraceMs {
+		return namingConflict{isRecent: n.proved, requiredSettings: n.requiredSettings}
+	}
 	n.description = fmt.Sprintf("MirrorSourceConnector names target topics using %s, but "+
 		"MirrorCheckpointConnector uses %s", describePolicy(src), describePolicy(chk))
 	return n
