@@ -158,7 +158,8 @@ func lacksOldSync(row flow.GroupPartition) bool {
 	commit, syncs := row.SourceOffset().ValueOr(-1), row.SyncSummary().OrZero()
 	isBeforeSyncs := syncs == nil && hasTargetRecords(row) || syncs != nil && syncs.Oldest.Downstream > 0 && commit < syncs.Oldest.Upstream
 	isHarmed := commit >= 0 && (!row.TargetOffset().Known() || outcome.ExcessOf(row) != outcome.NoExcess)
-	return isBeforeSyncs && isHarmed && row.PassesCheckpointFilters().ValueOr(true) && outcome.LeftoverOf(row) == outcome.NoLeftover
+	isNeeded := outcome.LeftoverOf(row) == outcome.NoLeftover && !standing.GroupOf(row.Flow, row.Group).MayBeOneOff // MM2D-206 asks
+	return isBeforeSyncs && isHarmed && isNeeded && row.PassesCheckpointFilters().ValueOr(true)
 }
 
 // partitionsWithoutOldSyncs counts the partitions that have groups for which lacksOldSync holds, and returns those groups.
@@ -238,25 +239,28 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 		return repair.KafkaFix("Give mm2doctor the effective configuration (and --mm2-version), or revert "+
 			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
 	}
-	text := "Before a failover, let the groups on " + f.Source + " catch up with the first offset sync in " + f.SyncsTopic +
-		", or set their offsets with mm2doctor translate"
-	if a.isProvedUnused() {
-		text += ". Then delete the second topic."
-	} else {
-		text += ". Keep the second topic, because something may still write to it."
-	}
-	if a.wasRenamed() {
-		text += " To return to the old names instead (3.5.2, or 3.6.0 and later): set " +
-			"replication.policy.internal.topic.separator.enabled=false and keep replication.policy.separator set, " +
-			"on all connectors and clients."
+	if rows := lists.Filter(f.GroupPartitions, lacksOldSync); len(rows) > 0 {
+		text := "Set the offsets of these groups, or let them catch up with the first offset sync in " + f.SyncsTopic + " before a failover."
+		return repair.KafkaFix(text+a.wayBackToOldNames(), 0, repair.SetExactOffsetsSteps(f, rows)...)
 	}
 	if !a.isProvedUnused() {
-		return repair.KafkaFix(text, repair.NextCommitWaitMs(f))
+		return repair.KafkaFix("Keep the second topic, because something may still write to it."+a.wayBackToOldNames(), 0)
 	}
-	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.CaptureSnapshotStep(f), repair.DeleteUnusedTopicStep{
-		Text:    "delete the second topic once every group is past the current topic's first offset sync",
+	text := "The second topic can be deleted." + a.wayBackToOldNames()
+	return repair.KafkaFix(text, 0, repair.CaptureSnapshotStep(f), repair.DeleteUnusedTopicStep{
+		Text:    "delete the second topic",
 		Undo:    "none: the old offset syncs are lost",
 		Cluster: f.Model.Clusters[a.topic.Cluster],
 		Topic:   a.topic.Topic,
 	})
+}
+
+// wayBackToOldNames returns a further sentence, or "".
+func (a abandonedTopic) wayBackToOldNames() string {
+	if !a.wasRenamed() {
+		return ""
+	}
+	return " To return to the old names instead (3.5.2, or 3.6.0 and later): set " +
+		"replication.policy.internal.topic.separator.enabled=false and keep replication.policy.separator set, " +
+		"on all connectors and clients."
 }
