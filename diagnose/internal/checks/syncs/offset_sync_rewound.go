@@ -102,19 +102,25 @@ func IsBehindRewind(row flow.GroupPartition) bool {
 		return true
 	}
 	r, exists := LastSyncRewind(row)
-	return !exists || IsGroupAffectedBySyncRewind(row, r) || r.unconsumedRepeats(row) > 0
+	if !exists {
+		return true
+	}
+	isIdleAsUsual := !row.IsRunningOnSource() && r.costsUsualDuplicates(row) && r.unconsumedRepeats(row) <= row.Flow.Model.MaxDuplicates()
+	return !isIdleAsUsual && (IsGroupAffectedBySyncRewind(row, r) || r.unconsumedRepeats(row) > 0)
 }
 
 func (r syncRewind) affectedRows() []flow.GroupPartition {
 	return lists.Filter(r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part), func(row flow.GroupPartition) bool {
 		isQuestion := !r.DownstreamDecreased && standing.GroupOf(row.Flow, row.Group).MayBeOneOff // MM2D-206 asks it
-		return IsGroupAffectedBySyncRewind(row, r) && !r.costsFewDuplicates(row) && !isQuestion
+		return IsGroupAffectedBySyncRewind(row, r) && !r.costsUsualDuplicates(row) && !isQuestion
 	})
 }
 
-// costsFewDuplicates holds after an ordinary crash for a group that has a safe offset, and has hardly consumed since.
-func (r syncRewind) costsFewDuplicates(row flow.GroupPartition) bool {
-	return !r.DownstreamDecreased && outcome.Predict(row).Outcome == finding.OutcomeResumes && !outcome.ExceedsDuplicatesLimit(row)
+// costsUsualDuplicates holds after an ordinary crash or restart for a group that has a safe offset, and has hardly consumed since. A
+// group that does not run would have had no newer checkpoint anyway, so it may have as many as MirrorMaker 2 causes by design.
+func (r syncRewind) costsUsualDuplicates(row flow.GroupPartition) bool {
+	areUsual := !outcome.ExceedsDuplicatesLimit(row) || !row.IsRunningOnSource() && outcome.ExcessOf(row) == outcome.NoExcess
+	return !r.DownstreamDecreased && outcome.Predict(row).Outcome == finding.OutcomeResumes && areUsual
 }
 
 // repeatedOffsets returns how much further the target advanced than the source between the two offset syncs.
