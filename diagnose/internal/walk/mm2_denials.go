@@ -24,6 +24,11 @@ func IsDeniedToMM2(f *flow.Flow, c *flow.Cluster, op access.Operation) bool {
 	return denialsToMM2(f)[clusterOperation{c.Alias, op}]
 }
 
+// WouldBeDeniedToMM2 is IsDeniedToMM2 for an operation that the flow's present settings may not need.
+func WouldBeDeniedToMM2(f *flow.Flow, c *flow.Cluster, op access.Operation) bool {
+	return SharesPrincipal(f, c) && !areCredentialsInDoubt(f) && isDeniedToMM2Doctor(f, c, op)
+}
+
 // HasDenialsToMM2 reports whether IsDeniedToMM2 is true for any operation.
 func HasDenialsToMM2(f *flow.Flow) bool { return len(denialsToMM2(f)) > 0 }
 

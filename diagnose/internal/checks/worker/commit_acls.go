@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -28,15 +29,28 @@ func mayLackCommitACLs(model *flow.Model, s flow.CheckSubject) bool {
 	return hasACLEvidence(model, s) && (flow.AwaitsGroupOffsetSync(model, s) || isNextCommitDenied(s.Row))
 }
 
-// isNextCommitDenied is for a target offset that is right only until the group consumes further. Nothing has failed yet, so the
-// ACLs are not enough: it takes the brokers' own answer.
+// isNextCommitDenied is for a commit that MirrorMaker 2 has yet to try: the target offset is right until the group consumes further,
+// or group offset sync must first be turned on. Nothing has failed yet, so the ACLs are not enough: it takes the brokers' own answer.
 func isNextCommitDenied(row flow.GroupPartition) bool {
-	if !walk.IsDeniedToMM2(row.Flow, row.Flow.Dst, access.GroupOperation("READ", row.Group)) {
+	f, read := row.Flow, access.GroupOperation("READ", row.Group)
+	if !row.Checkpoint().Known() || !row.KnownToPassCheckpointFilters() || row.ActiveOnTarget() {
 		return false
 	}
+	if needsSyncTurnedOn(row) {
+		return walk.WouldBeDeniedToMM2(f, f.Dst, read)
+	}
 	checkpoint, offset, hasOffset, _ := row.CompareTargetWithCheckpoint()
-	isUpToDate := row.Checkpoint().Known() && hasOffset && offset == checkpoint.Downstream
-	return isUpToDate && row.KnownToPassCheckpointFilters() && !row.ActiveOnTarget()
+	return hasOffset && offset == checkpoint.Downstream && walk.IsDeniedToMM2(f, f.Dst, read)
+}
+
+// needsSyncTurnedOn reports whether group offset sync is off, and nothing else is meant to keep the group's offset current.
+func needsSyncTurnedOn(row flow.GroupPartition) bool {
+	f := row.Flow
+	if f.IsGroupOffsetSyncOn() != tristate.No {
+		return false
+	}
+	isWanted := standing.Of(f).Judged == standing.ByOffsets && !f.Ignores(slugs.GroupOffsetSyncDisabled, row.Group, row.Topic)
+	return isWanted && standing.UpkeepOf(f, row.Group).HasNoWriter && standing.GroupOf(f, row.Group).MayLiveOnSource
 }
 
 // findCommitDenial reports a checkpoint that cannot be committed for lack of READ on the group or the target topic.
