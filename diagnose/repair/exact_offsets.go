@@ -61,13 +61,22 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) [
 		changes,
 		OnGroups(gate.Stop, f.Source, running...),
 		OnGroups(gate.Start, f.Source, running...))
-	return []Step{ManualStep{
+	return append(grantReadSteps(f), ManualStep{
 		Text:             apply,
 		Command:          strings.Join(commands, " --apply &&\n") + " --apply",
 		Undo:             "run mm2doctor translate rollback with the journal named in the output",
 		SetsExactOffsets: true,
 		Effects:          effects,
-	}}
+	})
+}
+
+// grantReadSteps come before a command that sets exact offsets. Without the records, it refuses an offset that MirrorMaker 2 cannot
+// translate either.
+func grantReadSteps(f *flow.Flow) []Step {
+	if !offsetbounds.IsReadDenied(f) {
+		return nil
+	}
+	return []Step{ManualStep{Text: "grant mm2doctor Read on the replicated topics of both clusters (mm2doctor acls prints the commands)"}}
 }
 
 // mayCommitOnSource is also true of a job that uses assign(). It never has members, so one snapshot does not show whether it runs.

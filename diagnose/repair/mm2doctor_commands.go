@@ -281,16 +281,15 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 		words = append(words, finding.ShellQuote(f.Moves.Dir))
 	}
 	run := MM2DoctorCommand(append(words, "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))...)
-	step := ManualStep{Text: stepText, Command: run}
+	fix.Steps = []Step{ManualStep{Text: stepText, Command: run}}
 	if command == "follow" {
-		step = ManualStep{
+		fix.Steps = append(grantReadSteps(f), ManualStep{
 			Text:    stepText,
 			Command: run + " --yes", // a service has no terminal on which to confirm
 			Undo:    "stop it; the offsets that it has committed stay",
 			Effects: OnGroups(gate.Set, f.Target, ""),
-		}
+		})
 	}
-	fix.Steps = []Step{step}
 	return fix
 }
 

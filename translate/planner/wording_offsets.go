@@ -37,7 +37,11 @@ func (p positionBeyondLog) describe(d *Draft) message {
 
 func (u untranslatable) describe(d *Draft) message {
 	why := d.describeNoTranslation(u.rowDraft, u.why)
-	fix := advise("Choose a start with %s. Its value earliest reads the whole partition again, latest and "+
+	opening := "Choose"
+	if lookup := u.why.lookup; lookup != nil && lookup.Failure != nil && lookup.Failure.Denied {
+		opening = "Grant Read on the topic and its replica, and translate again. Or choose"
+	}
+	fix := advise(opening+" a start with %s. Its value earliest reads the whole partition again, latest and "+
 		"timestamp:TIME skip all earlier records, and leave sets no offset, so that auto.offset.reset applies", option.Fallback)
 	fix.options = append(fix.options, why.options...)
 	reason := fmt.Sprintf("the offset in %s cannot be translated to %s: %s", u.row.SourcePartition(), u.row.TargetPartition(), why)
