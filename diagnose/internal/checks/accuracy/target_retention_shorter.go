@@ -122,9 +122,9 @@ func (p deletedUnconsumedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		"target has deleted. Give the target topic the same retention as the source topic. Do not delete records "+
 		"from the target topic manually.", f.Source)
 	if f.ServesOtherGroups(m.GroupPartitions()) {
-		return repair.KafkaFix(text, 0, steps...)
+		return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 	}
 	replicateAgain := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, m.GroupPartitions()), steps...)
 	replicateAgain.Text = "Do this only if the group cannot consume them on " + f.Source + ". " + replicateAgain.Text
-	return append(repair.KafkaFix(text, 0, steps...), replicateAgain)
+	return append(repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...), replicateAgain)
 }
