@@ -67,6 +67,9 @@ func mayBeOneOff(f *flow.Flow, id string) bool {
 	if !isStopped || !onTarget.Absent() || !ScopeOf(f.Model).MayDoWithout(f, id) || f.Model.IsFromPaste() {
 		return false
 	}
+	if f.NeverHadCheckpointConnector() { // then no group has had a checkpoint
+		return false
+	}
 	rows := f.SourceRowsOf(id)
 	return len(rows) > 0 && !slices.ContainsFunc(rows, func(row flow.GroupPartition) bool {
 		_, hasAdvanced := row.PreviousSourceOffset()
