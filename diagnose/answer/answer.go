@@ -139,7 +139,8 @@ func (a *Answer) outranksSuspectedStop(findings []finding.Finding) bool {
 		f := &findings[i]
 		mayBeCause := f.ComesFirst || f.Code == codes.TroubleInLog || f.Subject.Connector != "" || a.HoldsUpFlow(f)
 		row := a.RowOf(f)
-		isWorse := f.Severity == finding.Error || row != nil && row.Harm < HasStopped && row.Harm != MayLoseRecords
+		harmsMore := row != nil && row.Harm < HasStopped && row.Harm != MayLoseRecords && f.Kind != finding.KindQuestion
+		isWorse := f.Severity == finding.Error || harmsMore
 		if f.IsAboutConnection() || f.Severity > finding.Info && (mayBeCause || isWorse) {
 			return true
 		}

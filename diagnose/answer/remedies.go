@@ -21,7 +21,7 @@ const maxRemedies = 3
 
 // Remedies returns the fixes to carry out now, in their order, and the causes that are left for the next diagnosis.
 func (a *Answer) Remedies(r *finding.Report) (now []Remedy, later []*finding.Finding) {
-	for _, next := range withRepeatsLast(a.allRemedies(r)) {
+	for _, next := range withRepeatsLast(a.withQuestionsLast(a.allRemedies(r))) {
 		if len(now) == maxRemedies || next.Fix == nil && next.Causes[0] != a.Lead || slices.ContainsFunc(now, next.mustWaitFor) {
 			later = append(later, next.Causes...)
 		} else {
@@ -80,6 +80,21 @@ func asksSameQuestion(f, g *finding.Finding) bool {
 
 func (x Remedy) hasSameFix(other Remedy) bool {
 	return x.Fix != nil && other.Fix != nil && x.Fix.IsSameAs(other.Fix)
+}
+
+// withQuestionsLast keeps the question whether a group needs a failover from crowding out the fix of a fault.
+func (a *Answer) withQuestionsLast(all []Remedy) []Remedy {
+	var faults, rest []Remedy
+	for _, x := range all {
+		f, row := x.Causes[0], a.RowOf(x.Causes[0])
+		asksIfNeeded := f.Kind == finding.KindQuestion && row != nil && (row.Effect == NoOffset || row.Effect == NotSynced)
+		if f != a.Lead && (asksIfNeeded || f.IsBackground) {
+			rest = append(rest, x)
+		} else {
+			faults = append(faults, x)
+		}
+	}
+	return append(faults, rest...)
 }
 
 // withRepeatsLast keeps one mistake, which has a finding for each of its groups or topics, from crowding out the others.

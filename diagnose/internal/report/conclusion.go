@@ -17,7 +17,7 @@ type conclusion struct {
 func conclude(d *causes.Diagnosis, b *body, summary finding.Summary) conclusion {
 	c := conclusion{summary: summary, flows: judgedFlows(d.Model, b, summary.Verdict)}
 	isUnknownWithoutFinding := summary.Verdict == finding.VerdictUnknown && summary.Errors+summary.Warnings == 0
-	if q := mostOpenQuestion(d); isUnknownWithoutFinding && !summary.IsOnlyPending || isLeftOpenByFindings(b, summary.Verdict, q) {
+	if q := mostOpenQuestion(d); !summary.IsOnlyPending && (isUnknownWithoutFinding || isLeftOpenByFindings(b, summary.Verdict, q)) {
 		c.question = q
 	}
 	if b.SuspectedStop != nil {

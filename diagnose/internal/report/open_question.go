@@ -42,11 +42,12 @@ func mostOpenQuestion(d *causes.Diagnosis) *finding.OpenQuestion {
 // question of its own. q may be nil.
 func isLeftOpenByFindings(b *body, verdict finding.Verdict, q *finding.OpenQuestion) bool {
 	mayBeStopped := b.SuspectedStop != nil || slices.ContainsFunc(b.Flows, func(f finding.FlowInfo) bool { return f.SignOfStop != "" })
-	if q == nil || mayBeStopped || verdict != finding.VerdictDegraded {
+	if q == nil || mayBeStopped || verdict != finding.VerdictDegraded && verdict != finding.VerdictUnknown {
 		return false
 	}
 	return slices.ContainsFunc(b.Groups, func(g finding.GroupOutcome) bool {
-		return g.Flow == q.Flow && g.Group == q.Subject.Group && g.Outcome == finding.OutcomeUnknown && g.Code == 0
+		isUndecided := g.Outcome == finding.OutcomeUnknown || g.Stalled
+		return g.Flow == q.Flow && g.Group == q.Subject.Group && isUndecided && g.Code == 0
 	})
 }
 
