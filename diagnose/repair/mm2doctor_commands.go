@@ -296,6 +296,13 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 // FollowAfterFix takes the given steps and then starts follow. Without that, no offset advances while group offset sync is off.
 func FollowAfterFix(f *flow.Flow, text string, first ...Step) Fix {
 	fix := KeepStateFix(f, "follow", text, "run mm2doctor follow as a service")
+	setsExactOffsets := func(s Step) bool {
+		manual, isManual := s.(ManualStep)
+		return isManual && manual.SetsExactOffsets
+	}
+	if slices.ContainsFunc(first, setsExactOffsets) { // Read has been granted for that step
+		fix.Steps = fix.Steps[len(grantReadSteps(f)):]
+	}
 	fix.Steps = slices.Concat(first, fix.Steps)
 	return fix
 }
