@@ -68,6 +68,17 @@ func TestPrintedFixesEnd(t *testing.T) {
 	}
 }
 
+func TestOldReleaseIsHealedInOneRound(t *testing.T) {
+	s := flows.DrawWith(flows.CauseNamed("2.8.2 translates only from the newest offset sync"), 740242)
+	r, err := play(s, t.TempDir(), func(view, moment) bool { return false }, true)
+	if err != nil || r.healing == nil {
+		t.Fatalf("nothing was followed: %v", err)
+	}
+	if h := r.healing; h.failure != "" || h.rounds != 1 {
+		t.Errorf("%d rounds; %s:\n%s", h.rounds, h.failure, &h.log)
+	}
+}
+
 // The group has never had a checkpoint, so only the offset that translate has set bounds its records on the target.
 func TestJournalDoesNotHideMissingRecords(t *testing.T) {
 	s, dir := flows.DrawWithPast(710127), t.TempDir()

@@ -176,9 +176,8 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		fd.Severity = finding.Info
 	}
 	const bug = "KAFKA-15905"
-	keepsOnlyNewest := f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
 	switch {
-	case keepsOnlyNewest && p.sourceOffset >= row.SyncSummary().OrZero().Oldest.Upstream:
+	case p.isDueToOldRelease():
 		fd.Bugs = []string{"KAFKA-14666"}
 	case p.dependsOnRelease:
 		fd.Cause = "if MirrorMaker 2 is older than 3.7.1 (--mm2-version), its restart has dropped the older offset syncs, and " + fd.Cause
@@ -191,6 +190,12 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		}
 	}
 	return fd
+}
+
+// isDueToOldRelease reports whether the topic has an offset sync for the group, and the release keeps only the newest (KAFKA-14666).
+func (p untranslatableOffset) isDueToOldRelease() bool {
+	keepsOnlyNewest := p.row.Flow.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
+	return keepsOnlyNewest && p.sourceOffset >= p.row.SyncSummary().OrZero().Oldest.Upstream
 }
 
 // isBlockedOnTarget reports whether a fault on the target would keep even a translated offset from being committed. That
@@ -210,6 +215,12 @@ func skipsAfterRewind(row flow.GroupPartition) bool {
 func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	if rows := m.GroupPartitions(); slices.ContainsFunc(rows, skipsAfterRewind) {
 		return repair.CatchUpOrRewindFixes(m.Flow, rows)
+	}
+	if f := m.Flow; p.isDueToOldRelease() { // the next group that lags would have the same fault
+		text := fmt.Sprintf("Set the group's offsets with mm2doctor translate. Then upgrade %s to %s or newer, which also translates "+
+			"the offsets of groups that lag.", repair.DeploymentPhrasesFor(f).WhatToUpgrade, mm2.RecommendedRelease)
+		steps := append(repair.SetExactOffsetsSteps(f, m.GroupPartitions()), repair.UpgradeStep(mm2.RecommendedRelease))
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
 	}
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
 		"MirrorMaker 2 goes on once it has passed that offset sync on %s. A restart does not help.", m.Flow.Source)
