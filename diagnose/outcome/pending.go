@@ -115,7 +115,7 @@ func describeUndatedBacklog(row flow.GroupPartition) string {
 // to: a task started, or the oldest unreplicated record arrived. It returns 0 if there is no such sign.
 func lastSignOfWork(row flow.GroupPartition) int64 {
 	f, p := row.Flow, activity.Progress(row)
-	if areOnTheirWay := p.Records > 0 && p.State != lag.Stalled; areOnTheirWay || p.HasAdvanced {
+	if areOnTheirWay := p.Records > 0 && p.State != lag.Stalled; areOnTheirWay || p.HasAdvanced || activity.IsInFirstStart(f) {
 		return f.Model.SnapshotStartMs
 	}
 	at := max(p.LastProgressMs, p.OldestTimestampMs, activity.LastStartTime(f))

@@ -44,6 +44,7 @@ type DiscoveryResult struct {
 var (
 	checkpointsName = lazy.MustCompile(`^(.+?)([^A-Za-z0-9]{0,3})checkpoints([^A-Za-z0-9]{0,3})internal$`)
 	syncsName       = lazy.MustCompile(`^mm2-offset-syncs([^A-Za-z0-9]{0,3})(.+?)([^A-Za-z0-9]{0,3})internal$`)
+	offsetsName     = lazy.MustCompile(`^mm2-offsets\.(.+)\.internal$`)
 	configsName     = lazy.MustCompile(`^mm2-configs\.(.+)\.internal$`)
 )
 
@@ -127,7 +128,9 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 		out.chooseFlows(unconfirmed, func(f snapshot.Flow) bool { return writesSyncsOnSource(ctx, p, src, f) })
 	}
 	out.resolveAliases()
-	if len(nameless) > 0 {
+	if topic := unstartedWorkerTopic(dst, p.SourceAlias); topic != "" && len(out.Flows)+len(out.Problems) == 0 {
+		out.Problems = append(out.Problems, unstartedWorkerProblem(topic))
+	} else if len(nameless) > 0 {
 		out.Problems = append(out.Problems, unknownTargetAliasProblem(nameless, src))
 	}
 	if len(out.Flows) == 0 {
@@ -165,6 +168,31 @@ func DiscoverFlowOnTarget(ctx context.Context, p ClusterPair) (_ snapshot.Flow, 
 		f.RunningConfig = snapshot.UnknownFact[snapshot.ConnectorConfigs](reasonOfBug("the search for a Connect worker", bug))
 	}
 	return f, f.Source != f.Target
+}
+
+// unstartedWorkerTopic returns the first topic that a dedicated worker creates, if nothing on the target shows a connector of that
+// worker. A cluster with offset syncs is more likely a source, where the opposite flow's worker leaves the same topic.
+func unstartedWorkerTopic(dst topicIndex, givenAlias string) string {
+	for _, topic := range slices.Sorted(maps.Keys(dst.topics)) {
+		m := offsetsName.FindStringSubmatch(topic)
+		if m == nil || givenAlias != "" && m[1] != givenAlias {
+			continue
+		}
+		if _, hasCheckpoints := dst.checkpoints[m[1]]; !hasCheckpoints && !dst.hasRemoteTopics(m[1], mm2.DefaultSeparator) && !dst.hasSyncs() {
+			return topic
+		}
+	}
+	return ""
+}
+
+func unstartedWorkerProblem(topic string) snapshot.UnresolvedFlow {
+	return snapshot.UnresolvedFlow{
+		Code:     int(codes.FlowNotFound),
+		Slug:     slugs.FlowNotFound,
+		Cause:    "a worker has created " + topic + " on the target, and has exited or not finished its start",
+		Fix:      "Run again in a minute. If nothing has changed, diagnose with MirrorMaker 2's configuration and log.",
+		Observed: []snapshot.NameValue{{Name: snapshot.UnstartedWorker, Value: topic}},
+	}
 }
 
 // unknownTargetAliasProblem builds the finding that asks the user for the target's alias, which could not be inferred.

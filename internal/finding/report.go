@@ -392,6 +392,9 @@ const KindTransient = "passing"
 // KindSharedByMM2 is the Finding.Kind of a failed connection that MirrorMaker 2 is seen to suffer too.
 const KindSharedByMM2 = "shared-by-mm2"
 
+// TitleOfUnstartedWorker is the one name of a worker that has created a storage topic and no connector, whichever check sees that.
+const TitleOfUnstartedWorker = "MirrorMaker 2 has not started its connectors"
+
 // KindQuestion is the Finding.Kind of a harm that depends on what only the operator knows.
 const KindQuestion = "question"
 

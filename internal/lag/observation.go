@@ -13,7 +13,9 @@ type Connector struct {
 
 	Deadlines    Deadlines
 	OffsetLagMax int64
-	TaskStartMs  int64 // when a source task last started; 0 if unknown
+	// IsInFirstStart is set while a new flow still has time to replicate its first record.
+	IsInFirstStart bool
+	TaskStartMs    int64 // when a source task last started; 0 if unknown
 
 	SyncsEveryLagMax    bool // it writes an offset sync every offset.lag.max records (3.4.1 and later, KAFKA-12468)
 	ReadsCommitted      bool // it leaves out aborted records

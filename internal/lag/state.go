@@ -50,6 +50,8 @@ func (m measurement) state() State {
 		return Advancing
 	case o.IsDown, m.hasStoodStill():
 		return Stalled
+	case o.IsInFirstStart && o.IsTargetEmpty:
+		return Advancing
 	case m.Standstill.IsUnconfirmed() && m.AgeMs.OrZero() < o.Deadlines.FaultMs:
 		return Unknown
 	case o.hasRecentProgress():

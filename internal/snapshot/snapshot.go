@@ -98,6 +98,9 @@ type UnresolvedFlow struct {
 // PossibleSources names the value in Observed that is there if several flows fit the addresses, and the user has to choose.
 const PossibleSources = "possible sources"
 
+// UnstartedWorker names the value in Observed that is there if a worker has created a storage topic, and no connector yet.
+const UnstartedWorker = "storage topic"
+
 // NameValue is a name-value pair, used instead of a map to preserve order.
 type NameValue struct {
 	Name  string `json:"name"`

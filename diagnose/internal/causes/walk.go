@@ -210,7 +210,7 @@ func (e *explainer) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 	}
 	fd := &finding.Finding{
 		Code:          codes.SourceConnectorNotWorking,
-		Title:         "MirrorMaker 2 has not started its connectors",
+		Title:         finding.TitleOfUnstartedWorker,
 		Slug:          slugs.MM2NotRunning,
 		Cause:         "no connector has run; the worker was not started, or has not finished its start",
 		IfUnexplained: tested.Summary(),
@@ -218,6 +218,9 @@ func (e *explainer) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 	}
 	if e.findCandidate(f, func(fd *finding.Finding) bool { return fd.Severity == finding.Error }) == nil {
 		fd.Kind = finding.KindTransient
+	}
+	if activity.IsInFirstStart(f) {
+		fd.Cause += ". Run again with --observe 1m to find out which"
 	}
 	fd.AddEvidence("step", stop.Action)
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))

@@ -125,6 +125,7 @@ func observeConnector(f *flow.Flow) lag.Connector {
 		MayUseExactlyOnce:   f.MayUseExactlyOnce(),
 		MayHaveTransactions: f.Src.HasTransactions() != tristate.No,
 		IsDown:              StatusOf(f).IsReplicationDown(),
+		IsInFirstStart:      IsInFirstStart(f),
 		IsReplicating:       replicatedRecently(f) || targetGrew(f),
 		HasWritten:          hasNewHeartbeatOrSync(f),
 	}

@@ -27,7 +27,7 @@ func findMissingCheckpointsTopic(f *flow.Flow) check.Problem {
 	if !f.CheckpointSummary.Absent() || countEligibleGroups(f) == 0 {
 		return nil
 	}
-	if f.ConnectorJustStarted(flow.CheckpointConnectorClass) || activity.IsBeingEnabled(f) {
+	if f.ConnectorJustStarted(flow.CheckpointConnectorClass) || activity.IsBeingEnabled(f) || activity.IsInFirstStart(f) {
 		return nil
 	}
 	return missingCheckpointsTopic{f}

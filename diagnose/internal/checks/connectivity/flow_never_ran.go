@@ -50,7 +50,12 @@ func mayBeStarting(f *flow.Flow) bool {
 	isOfOtherFlow := func(t snapshot.Topic) bool {
 		return strings.Contains(t.Name, "checkpoints") && f.IsKafkaOrMM2InternalTopic(t.Name)
 	}
-	return !activity.SnapshotsRuleOutTransientState(f) && !slices.ContainsFunc(f.Dst.Topics.OrZero(), isOfOtherFlow)
+	return !activity.SnapshotsRuleOutTransientState(f) && (hasFirstStorageTopic(f) || !slices.ContainsFunc(f.Dst.Topics.OrZero(), isOfOtherFlow))
+}
+
+// hasFirstStorageTopic reports whether the target has the topic that a worker creates before its config topic.
+func hasFirstStorageTopic(f *flow.Flow) bool {
+	return f.Mode == mm2.ModeDedicated && f.Dst.Topic(f.WorkerName(mm2.OffsetStorageTopic)) != nil
 }
 
 // swappedClusters is a flow whose configuration has the bootstrap servers of source and target the wrong way round. The
@@ -100,6 +105,11 @@ func (p flowWithoutTopics) Finding() *finding.Finding {
 		fd.Cause += " here, or it is still starting. Run again with --observe 1m to find out which"
 	} else {
 		fd.Cause += " between these clusters, or it ran with other aliases"
+	}
+	if p.mayBeStarting && hasFirstStorageTopic(f) {
+		fd.Title = finding.TitleOfUnstartedWorker
+		fd.Cause = "its worker has created " + f.WorkerName(mm2.OffsetStorageTopic) + ", and has exited or not finished its start. " +
+			"Run again with --observe 1m to find out which"
 	}
 	fd.AddEvidence("looked for", fmt.Sprintf("%s and %s on %s, %s on %s",
 		f.CheckpointsTopic, f.WorkerName(mm2.ConfigStorageTopic), f.Target, f.SyncsTopic, f.SyncsCluster))

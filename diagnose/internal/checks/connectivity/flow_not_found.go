@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -24,7 +25,18 @@ func findUnresolvedFlow(model *flow.Model, s flow.CheckSubject) check.Problem {
 	if len(model.Snap.UnresolvedFlows) == 0 || findOnlySourceConnector(model, s) != nil {
 		return nil
 	}
-	return unresolvedFlow{stored: model.Snap.UnresolvedFlows[0], asksForSource: asksForSource(model)}
+	return unresolvedFlow{stored: model.Snap.UnresolvedFlows[0], asksForSource: asksForSource(model), hasLasted: hasStoodStill(model.Snap)}
+}
+
+// hasStoodStill reports whether no topic has appeared for longer than a start takes. Flows are searched only before the first snapshot.
+func hasStoodStill(snap *snapshot.Snapshot) bool {
+	hasSameTopics := func(a, b snapshot.Cluster) bool { return len(a.Topics.OrZero()) == len(b.Topics.OrZero()) }
+	previous := snap.Previous
+	return previous != nil && snap.StartedAt-previous.TakenAt >= activity.MaxTransientStateMs && slices.EqualFunc(snap.Clusters, previous.Clusters, hasSameTopics)
+}
+
+func hasObserved(stored snapshot.UnresolvedFlow, name string) bool {
+	return slices.ContainsFunc(stored.Observed, func(v snapshot.NameValue) bool { return v.Name == name })
 }
 
 // asksForSource reports whether several flows fit the addresses. Older snapshots do not list them; every other search of two
@@ -34,7 +46,7 @@ func asksForSource(model *flow.Model) bool {
 	if isOfAddresses := inputs != nil && !inputs.HasConfiguration && !model.IsFromPaste(); isOfAddresses && len(stored.Observed) == 0 {
 		return stored.Slug == slugs.FlowNotFound
 	}
-	return slices.ContainsFunc(stored.Observed, func(v snapshot.NameValue) bool { return v.Name == snapshot.PossibleSources })
+	return hasObserved(stored, snapshot.PossibleSources)
 }
 
 // unresolvedFlow is a flow that the user asked for and that was not found. The texts of its cause and fix are stored in
@@ -42,6 +54,7 @@ func asksForSource(model *flow.Model) bool {
 type unresolvedFlow struct {
 	stored        snapshot.UnresolvedFlow
 	asksForSource bool
+	hasLasted     bool // for longer than a start takes
 }
 
 func (p unresolvedFlow) Finding() *finding.Finding {
@@ -54,6 +67,12 @@ func (p unresolvedFlow) Finding() *finding.Finding {
 	}
 	if p.asksForSource {
 		fd.Severity, fd.Kind, fd.Title = finding.Warning, finding.KindQuestion, "Several flows lead to the target"
+	}
+	if hasObserved(p.stored, snapshot.UnstartedWorker) {
+		fd.Title = finding.TitleOfUnstartedWorker
+		if !p.hasLasted {
+			fd.Kind = finding.KindTransient
+		}
 	}
 	return fd
 }

@@ -47,7 +47,7 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 		p.cause = internalName
 	case activity.SourceConnectorDownReason(row.SourceConnector()) != "":
 		p.cause = connectorDown
-	case f.ConnectorJustStarted(flow.SourceConnectorClass):
+	case f.ConnectorJustStarted(flow.SourceConnectorClass), activity.IsInFirstStart(f):
 		p.cause = connectorStarting
 	case !hasRecords || !standing.DeadlinesOf(f).TopicSearch.FitsIn(p.ageMs):
 		p.cause = notYetDiscovered

@@ -10,7 +10,8 @@ import (
 // state file.
 func Records(row flow.GroupPartition) Link {
 	p := activity.Progress(row)
-	isOld := p.AgeMs.OrZero() > activity.ReplicationDeadlines(row.Flow).StandstillMs
+	awaitsStart := p.WasNeverReplicated && activity.IsInFirstStart(row.Flow)
+	isOld := p.AgeMs.OrZero() > activity.ReplicationDeadlines(row.Flow).StandstillMs && !awaitsStart
 	switch {
 	case p.State == lag.Stalled, p.State == lag.Growing:
 		return Link{State: Late}
