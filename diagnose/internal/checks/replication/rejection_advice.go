@@ -288,7 +288,7 @@ func upgradeMessageFormatFix(r rejectedRecords) []repair.Fix {
 func deliveryTimeoutFix(r rejectedRecords) []repair.Fix {
 	text := "Check that MirrorMaker 2 reaches every broker of " + r.flow.Target + " at its advertised address, and " +
 		"that no quota throttles it. If you have lowered delivery.timeout.ms of MirrorMaker 2's producer, raise it. " +
-		"On a slow link, raise batch.size and linger.ms."
+		"On a slow link, " + largerBatchesAdvice + "."
 	step := "remove what slows MirrorMaker 2's producer: an unreachable broker, a quota, or its own settings"
 	return fixThenRestart(r.flow, text, repair.ManualStep{Text: step})
 }

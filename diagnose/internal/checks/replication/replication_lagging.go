@@ -127,11 +127,15 @@ func catchUpFixes(f *flow.Flow) []repair.Fix {
 	return append(raiseQuotasFix(f), raiseThroughputFix(f, "If a backlog is being replicated, wait for it to finish. If the lag does not shrink,")...)
 }
 
+// largerBatchesAdvice stays well below the default of max.message.bytes, which limits a batch. It leaves the fetches alone: on a
+// slow link, larger ones run into request.timeout.ms, and the partition stops.
+const largerBatchesAdvice = "raise the source connector's producer.override.batch.size to 262144 and " +
+	"producer.override.linger.ms to 50, if they are lower"
+
 func raiseThroughputFix(f *flow.Flow, lead string) []repair.Fix {
 	tasks, steps := repair.MoreSourceTasks(f)
 	return []repair.Fix{{
-		Text: lead + " run MirrorMaker 2 closer to the target, or give it larger fetches and producer batches " +
-			"(batch.size, linger.ms, compression.type). " + tasks,
+		Text: lead + " run MirrorMaker 2 closer to the target, or " + largerBatchesAdvice + ". " + tasks,
 		WaitMs:              activity.ReplicationDeadlines(f).FaultMs,
 		Steps:               steps,
 		RestartsSourceTasks: true,
