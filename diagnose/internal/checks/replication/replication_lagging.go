@@ -135,7 +135,7 @@ const largerBatchesAdvice = "raise the source connector's producer.override.batc
 func raiseThroughputFix(f *flow.Flow, lead string) []repair.Fix {
 	tasks, steps := repair.MoreSourceTasks(f)
 	return []repair.Fix{{
-		Text: lead + " run MirrorMaker 2 closer to the target, or " + largerBatchesAdvice + ". " + tasks,
+		Text:                lead + " run MirrorMaker 2 closer to the target, or " + largerBatchesAdvice + ". " + tasks,
 		WaitMs:              activity.ReplicationDeadlines(f).FaultMs,
 		Steps:               steps,
 		RestartsSourceTasks: true,
