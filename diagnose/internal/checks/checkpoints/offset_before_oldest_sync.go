@@ -216,7 +216,7 @@ func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	if rows := m.GroupPartitions(); slices.ContainsFunc(rows, skipsAfterRewind) {
 		return repair.CatchUpOrRewindFixes(m.Flow, rows)
 	}
-	if f := m.Flow; p.isDueToOldRelease() { // the next group that lags would have the same fault
+	if f := m.Flow; p.row.IsSet() && p.isDueToOldRelease() { // the next group that lags would have the same fault
 		text := fmt.Sprintf("Set the group's offsets with mm2doctor translate. Then upgrade %s to %s or newer, which also translates "+
 			"the offsets of groups that lag.", repair.DeploymentPhrasesFor(f).WhatToUpgrade, mm2.RecommendedRelease)
 		steps := append(repair.SetExactOffsetsSteps(f, m.GroupPartitions()), repair.UpgradeStep(mm2.RecommendedRelease))
