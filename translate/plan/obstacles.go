@@ -33,8 +33,12 @@ func (r *Row) DescribeObstacle(safe int64) string {
 	case proof.Unconsumed:
 		cause = fmt.Sprintf("%s-%d was replicated again only in part, and has unconsumed records that do not come a second time", r.TargetTopic, r.Partition)
 	case proof.BeyondLogEnd:
-		cause = fmt.Sprintf("the committed offset %d is beyond the log end offset %d of %s-%d, so the source was truncated or recreated and may have new records below it",
-			r.SourceOffset(), r.SourceEnd, r.Topic, r.Partition)
+		end := fmt.Sprintf("is beyond the log end offset %d", r.SourceEnd)
+		if r.SourceEnd < 0 { // a failover knows that only from its state file
+			end = "was beyond the log end offset"
+		}
+		cause = fmt.Sprintf("the committed offset %d %s of %s-%d, so the source was truncated or recreated and may have new records below it",
+			r.SourceOffset(), end, r.Topic, r.Partition)
 	}
 	switch o.Sign {
 	case account.NewerRecords:
