@@ -85,6 +85,9 @@ func TestIgnoredGroupsComeBackUnderNoOtherCode(t *testing.T) {
 		if r.Summary.Verdict != finding.VerdictHealthy || !slices.Contains(ignored.Examples, "debug-orders") {
 			t.Errorf("%s: %s, ignoring %q", name, r.Summary.Text, ignored.Examples)
 		}
+		if !strings.Contains(r.Summary.Headline, "; the filters and your settings leave out ") {
+			t.Errorf("%s: %s", name, r.Summary.Headline)
+		}
 	}
 }
 

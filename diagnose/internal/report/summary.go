@@ -205,7 +205,11 @@ func nameLimitsOfProtection(s *finding.Summary, model *flow.Model, b *body) {
 		limits += "; a failover must go through cutover"
 	}
 	if s.OutOfScopeGroups > 0 && s.ExpectedGroups > 0 {
-		s.Headline += "; the filters leave out " + finding.FormatCount(s.OutOfScopeGroups) + " more"
+		who := "the filters"
+		if slices.ContainsFunc(b.SkippedGroups, func(g finding.SkippedGroups) bool { return g.Filter == finding.IgnoreEntryFilter }) {
+			who = "the filters and your settings"
+		}
+		s.Headline += "; " + who + " leave out " + finding.FormatCount(s.OutOfScopeGroups) + " more"
 	}
 	if len(unprotected) > 0 {
 		limits += "; no standby for " + list(unprotected)
