@@ -2,21 +2,18 @@ package engine
 
 import (
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"gopkg.in/yaml.v3"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/alerts"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // A CI job has left ci-smoke-38750e47, which MirrorMaker 2 has yet to find.
@@ -89,49 +86,19 @@ func TestOneOffGroupsFireNoCriticalAlert(t *testing.T) {
 	}
 }
 
-var (
-	// countSelector finds the selectors of counts in a rule. Each of those rules fires if its count is above 0.
-	countSelector = regexp.MustCompile(`(mm2doctor_(?:groups|findings|partitions))\{([^}]*)\}`)
-	labelMatcher  = regexp.MustCompile(`(\w+)=~?"([^"]*)"`)
-)
-
-// criticalAlertsOn returns the critical alerts on groups, findings and partitions that would fire if the report lasted.
-func criticalAlertsOn(t *testing.T, r *finding.Report) (alerts []string) {
+func criticalAlertsOn(t *testing.T, r *finding.Report) []string {
 	t.Helper()
-	var file struct {
-		Groups []struct {
-			Rules []struct {
-				Alert, Expr string
-				Labels      map[string]string
-			}
-		}
+	var metrics strings.Builder
+	if err := render.WriteMetrics(&metrics, r, nil); err != nil {
+		t.Fatal(err)
 	}
 	text, err := os.ReadFile("../../docs/monitoring/chart/files/alerts.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := yaml.Unmarshal(text, &file); err != nil {
+	rules, err := alerts.Parse(text)
+	if err != nil {
 		t.Fatal(err)
 	}
-	var metrics strings.Builder
-	if err := render.WriteMetrics(&metrics, r, nil); err != nil {
-		t.Fatal(err)
-	}
-	for _, rule := range file.Groups[0].Rules {
-		for _, selector := range countSelector.FindAllStringSubmatch(rule.Expr, -1) {
-			isSelected := func(series string) bool { return isPositiveSeries(series, selector[1], selector[2]) }
-			if rule.Labels["severity"] == "critical" && slices.ContainsFunc(strings.Split(metrics.String(), "\n"), isSelected) {
-				alerts = append(alerts, rule.Alert)
-			}
-		}
-	}
-	return sorted.Set(alerts)
-}
-
-func isPositiveSeries(series, metric, matchers string) bool {
-	isMismatch := func(matcher []string) bool {
-		return matcher[1] != "job" && !regexp.MustCompile(matcher[1]+`="(`+matcher[2]+`)"`).MatchString(series)
-	}
-	isPositive := strings.HasPrefix(series, metric+"{") && !strings.HasSuffix(series, " 0")
-	return isPositive && !slices.ContainsFunc(labelMatcher.FindAllStringSubmatch(matchers, -1), isMismatch)
+	return rules.CriticalOn(metrics.String())
 }
