@@ -69,7 +69,7 @@ func TestMeasure(t *testing.T) {
 	}
 	results := m.playAll(t)
 	kinds := failuresByKind(results)
-	fmt.Printf("%s\n%s", scoreOf(results), listKinds(kinds))
+	fmt.Printf("%s%s\n%s", scoreOf(results), describeAlerts(results), listKinds(kinds))
 	if *withLaws {
 		fmt.Printf("\n%s", breachesOf(results))
 	}

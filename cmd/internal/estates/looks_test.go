@@ -46,6 +46,7 @@ type look struct {
 	moment
 	mark
 	breach breach
+	alerts []string // critical ones, only in an estate without a cause
 	// hasUnseenHarm means that only records which cannot be read would show a harm, and passesUnseen that the exit code is 0 beside it.
 	hasUnseenHarm, passesUnseen bool
 	// truth and screen are kept only for a failure.
@@ -167,6 +168,11 @@ func (o *observer) look(v view, m moment) (look, error) {
 	if l.grade == falseAlarm && !t.seesWorker && s.asksForWorker() && o.isEndedByWorker(v) {
 		l.grade = deciding
 	}
+	if len(o.scenario.Plantings) == 0 && !v.isForGroup {
+		if l.alerts, err = s.criticalAlerts(); err != nil {
+			return look{}, err
+		}
+	}
 	if o.checksLaws && !v.isForGroup {
 		l.breach = breachOf(o.scenario, s, func() screen { return diagnose(o.site, append(args, "--records")) })
 	}
@@ -193,6 +199,7 @@ func (o *observer) truthAt(v view, m moment) truth {
 			o.fates, o.fatesAt = e.Fates(), e.Elapsed()
 		}
 		t.fates, t.isStarting, t.sinceStart = maps.Clone(o.fates), e.IsStarting(), e.SinceStart()
+		t.hasOwnLogin = o.scenario.HidesRecords
 		t.isWorkerDead = e.IsDown() && v.input == flows.ConnectURL
 	})
 	at := m.look()

@@ -11,9 +11,10 @@ import (
 
 // The sentences of a fix that ask for something, and have no step.
 const (
-	letsGroupsConsume = `^(Before a failover, l|L)et the groups?\b[^.]*\b(consum\w+|catch up)\b`
-	startsBrokers     = `Start the brokers of b that host`
-	grantsRead        = `[Gg]rant mm2doctor Read on the replicated topics`
+	letsGroupsConsume  = `^(Before a failover, l|L)et the groups?\b[^.]*\b(consum\w+|catch up)\b`
+	startsBrokers      = `Start the brokers of b that host`
+	movesSubscriptions = `^Make the applications subscribe to`
+	grantsRead         = `[Gg]rant mm2doctor Read on the replicated topics`
 )
 
 // followProse takes the groups that the screen gives for the fix. It reports whether it has changed the estate.
@@ -28,6 +29,9 @@ func (f *follower) followProse(text string, groups []string) (didAct bool) {
 				e.LetCatchUp(group)
 			}
 			didAct = len(groups) > 0
+		case shows(text, movesSubscriptions):
+			e.RetireEarlierFlow()
+			didAct = true
 		case shows(text, startsBrokers):
 			didAct = e.RestoreReplicas()
 		}

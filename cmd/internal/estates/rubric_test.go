@@ -53,6 +53,7 @@ type truth struct {
 	seesWorker bool
 	// isWorkerDead means that the only input is a URL at which nothing answers.
 	isWorkerDead bool
+	hasOwnLogin  bool // and not MirrorMaker 2's
 	isStarting   bool
 	sinceStart   time.Duration // of MirrorMaker 2's tasks; 0 if that is long ago
 	hasOldBugs   bool          // the release has KAFKA-15905, which any restart sets off
@@ -201,7 +202,7 @@ func (t truth) gradeFault(s screen, required []presentCause) mark {
 	for _, c := range required {
 		switch isHidden := !t.seesWorker && c.Trace != flows.InOffsets && c.Trace != flows.InLag; {
 		case s.names(c.Cause) && s.hasFixFor(c.Cause):
-		case isHidden && s.asksForWorker(), t.isWorkerDead && s.asksForAddresses():
+		case isHidden && s.asksForWorker(), t.isWorkerDead && s.asksForAddresses(), t.asksForOwnACL(s, c):
 			result.grade, hidden = deciding, append(hidden, c.Cause)
 		case s.names(c.Cause):
 			return markf(wrong, "has no fix for: %s", c.Name)
@@ -210,6 +211,11 @@ func (t truth) gradeFault(s screen, required []presentCause) mark {
 		}
 	}
 	return t.gradeRows(s, result, hidden)
+}
+
+// asksForOwnACL reports whether an ACL hides a group from mm2doctor too, which has a login of its own or does not know MirrorMaker 2's.
+func (t truth) asksForOwnACL(s screen, c presentCause) bool {
+	return (t.hasOwnLogin || !t.seesWorker) && slices.Contains(c.Symptoms, codes.EvidenceDenied) && s.hasCode(codes.EvidenceDenied)
 }
 
 // gradeRows returns the given mark, unless a group's row is wrong.
