@@ -22,7 +22,7 @@ func TestLoweredOffsetPromisesNothingAboutMissingRecords(t *testing.T) {
 }
 
 func TestUnknownLogEndOffsetIsNotPrinted(t *testing.T) {
-	row := Row{Topic: "orders", SourceEnd: -1, Obstacle: &account.Obstacle{Kind: proof.BeyondLogEnd}}
+	row := Row{Topic: "orders", SourceCommit: &CommittedOffset{Offset: 7}, SourceEnd: -1, Obstacle: &account.Obstacle{Kind: proof.BeyondLogEnd}}
 	if got := row.DescribeObstacle(0); !strings.Contains(got, " was beyond the log end offset of orders-0, ") {
 		t.Error(got)
 	}
