@@ -40,5 +40,5 @@ func (p groupBehindTask) Finding() *finding.Finding {
 }
 
 func (groupBehindTask) Fixes(m check.MergedFinding) []repair.Fix {
-	return untranslatableOffset{}.Fixes(m)
+	return setOrAwaitOffsetsFix(m)
 }

@@ -213,14 +213,20 @@ func skipsAfterRewind(row flow.GroupPartition) bool {
 }
 
 func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
+	f, rows := m.Flow, m.GroupPartitions()
+	if !p.isDueToOldRelease() || slices.ContainsFunc(rows, skipsAfterRewind) {
+		return setOrAwaitOffsetsFix(m)
+	}
+	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate. Then upgrade %s to %s or newer, which also translates "+
+		"the offsets of groups that lag.", repair.DeploymentPhrasesFor(f).WhatToUpgrade, mm2.RecommendedRelease)
+	steps := append(repair.SetExactOffsetsSteps(f, rows), repair.UpgradeStep(mm2.RecommendedRelease))
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+// setOrAwaitOffsetsFix is for groups that are below the offset syncs which their checkpoint task holds.
+func setOrAwaitOffsetsFix(m check.MergedFinding) []repair.Fix {
 	if rows := m.GroupPartitions(); slices.ContainsFunc(rows, skipsAfterRewind) {
 		return repair.CatchUpOrRewindFixes(m.Flow, rows)
-	}
-	if f := m.Flow; p.row.IsSet() && p.isDueToOldRelease() { // the next group that lags would have the same fault
-		text := fmt.Sprintf("Set the group's offsets with mm2doctor translate. Then upgrade %s to %s or newer, which also translates "+
-			"the offsets of groups that lag.", repair.DeploymentPhrasesFor(f).WhatToUpgrade, mm2.RecommendedRelease)
-		steps := append(repair.SetExactOffsetsSteps(f, m.GroupPartitions()), repair.UpgradeStep(mm2.RecommendedRelease))
-		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
 	}
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
 		"MirrorMaker 2 goes on once it has passed that offset sync on %s. A restart does not help.", m.Flow.Source)
