@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
@@ -54,10 +55,14 @@ func (p *printer) verifyCommand(fixes []*finding.Fix) string {
 	for _, input := range inputs {
 		command += " " + finding.ShellQuote(input)
 	}
-	if p.report.Summary.IsOnlyPending {
+	if p.report.Summary.IsOnlyPending || slices.ContainsFunc(p.answer.Rows, awaitsOffset) { // no fix shortens that wait
 		command += p.waitFlag()
 	}
 	return command + withPrefix("   # after ", longestWait(fixes))
+}
+
+func awaitsOffset(row answer.Row) bool {
+	return row.State == answer.Pending && row.Effect == answer.NoOffsetYet
 }
 
 // longestWait returns "" if all fixes take effect at once.

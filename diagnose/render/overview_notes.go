@@ -91,7 +91,6 @@ func (p *printer) describeOtherRows() (notes []string) {
 	if has(isExcluded) && !p.opts.Verbose && (lead == nil || lead.Severity < finding.Error) {
 		notes = append(notes, "If a failover needs what is excluded, --group NAME shows the fix.")
 	}
-	awaitsOffset := func(row answer.Row) bool { return row.State == answer.Pending && row.Effect == answer.NoOffsetYet }
 	if hasHeadline && p.report.Summary.Verdict != finding.VerdictBroken && has(awaitsOffset) {
 		notes = append(notes, "Do not fail over while a group has no offset yet.")
 		notes = append(notes, p.describePendingOneOffGroups()...)
