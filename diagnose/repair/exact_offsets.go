@@ -20,6 +20,19 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 	return translateSteps(f, slices.DeleteFunc(slices.Clone(rows), flow.GroupPartition.ActiveOnTarget), flags...)
 }
 
+// StrandedOffsetsSteps follow a fix that starts the checkpoint task anew. From 3.4.1 to 3.7.0, that task translates nothing below the
+// newest offset sync (KAFKA-15905), so a stopped group would still get no offset.
+func StrandedOffsetsSteps(f *flow.Flow) []Step {
+	if possible := f.PossibleReleases().TranslationGenerations; possible&^mm2.LosesSyncsAtRestart != 0 {
+		return nil
+	}
+	return SetExactOffsetsSteps(f, lists.Filter(f.GroupPartitions, func(row flow.GroupPartition) bool {
+		commit, log := row.SourceOffset().ValueOr(-1), row.SourcePartition().OrZero()
+		hasUnconsumed := log.Start.OrZero() <= commit && commit < log.End.OrZero()
+		return hasUnconsumed && row.TargetOffset().Absent() && !mayCommitOnSource(f, row.Group)
+	}))
+}
+
 // RewindAfterStopSteps is for a fix whose earlier step stops the members that the groups have on the target.
 func RewindAfterStopSteps(f *flow.Flow, rows []flow.GroupPartition) []Step {
 	return translateSteps(f, rows, "--allow-rewind")

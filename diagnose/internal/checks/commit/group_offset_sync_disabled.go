@@ -207,7 +207,8 @@ func enableOrDeclareFix(f *flow.Flow) []repair.Fix {
 			". A group is not synced while it has members on " + f.Target + ".",
 		Alternative: finding.RecordsOnlyAdvice(f.Name()),
 	}
-	return []repair.Fix{{Text: parts.Paraphrase + " " + parts.Alternative, Parts: parts, WaitMs: wait, Steps: []repair.Step{enable}}}
+	steps := append([]repair.Step{enable}, repair.StrandedOffsetsSteps(f)...)
+	return []repair.Fix{{Text: parts.Paraphrase + " " + parts.Alternative, Parts: parts, WaitMs: wait, Steps: steps}}
 }
 
 // mayHaveReturnedPartitions reports whether any group, selected or not, may consume a topic that came from the target.

@@ -146,8 +146,8 @@ func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
 		on, free = f.Target, "source"
 	}
 	if !reverseFlowWritesSyncsOn(f, on) {
-		return repair.MM2Fix("Give both connectors the same offset-syncs.topic.location.", wait,
-			repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, written))
+		steps := append([]repair.Step{repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, written)}, repair.StrandedOffsetsSteps(f)...)
+		return repair.MM2Fix("Give both connectors the same offset-syncs.topic.location.", wait, steps...)
 	}
 	text := fmt.Sprintf("Set offset-syncs.topic.location = %s on both connectors: the topic on %s belongs to the "+
 		"opposite flow. Then set the group offsets with mm2doctor translate.", free, on)
