@@ -79,6 +79,25 @@ func TestOldReleaseIsHealedInOneRound(t *testing.T) {
 	}
 }
 
+func TestFixThatRestartsAnOldTaskSetsTheOffsetsOfStoppedGroups(t *testing.T) {
+	for _, seed := range []uint64{720088, 760147} { // group offset sync was never enabled; the locations have always differed
+		r, err := play(flows.Draw(seed), t.TempDir(), func(view, moment) bool { return false }, true)
+		if err != nil || r.healing == nil {
+			t.Fatalf("nothing was followed: %v", err)
+		}
+		if h := r.healing; h.failure != "" || h.rounds != 1 {
+			t.Errorf("%d: %d rounds; %s:\n%s", seed, h.rounds, h.failure, &h.log)
+		}
+	}
+}
+
+func TestVerificationWaitsForAGroupWithoutOffset(t *testing.T) {
+	s := flows.Draw(760040)
+	if got := screenAt(t, s, s.LookAt(2), s.OwnInput()); !shows(got.text, `^BROKEN .* fraud no offset yet .* Verify mm2doctor diagnose .* --wait \d+m`) {
+		t.Error(got.text)
+	}
+}
+
 // The group has never had a checkpoint, so only the offset that translate has set bounds its records on the target.
 func TestJournalDoesNotHideMissingRecords(t *testing.T) {
 	s, dir := flows.DrawWithPast(710127), t.TempDir()

@@ -26,9 +26,8 @@ func (f *follower) followProse(text string, groups []string) (didAct bool) {
 			didAct = true
 		case shows(text, letsGroupsConsume):
 			for _, group := range groups {
-				e.LetCatchUp(group)
+				didAct = e.LetCatchUp(group) || didAct // for a group that runs, the operator only waits
 			}
-			didAct = len(groups) > 0
 		case shows(text, movesSubscriptions):
 			e.RetireEarlierFlow()
 			didAct = true
