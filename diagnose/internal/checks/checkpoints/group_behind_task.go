@@ -17,6 +17,9 @@ func findGroupBehindTask(row flow.GroupPartition) check.Problem {
 	if !row.TargetOffset().Absent() || standing.ChainOf(row).Checkpoint.BehindTask != tristate.Yes {
 		return nil
 	}
+	if isOneOffWithoutFault(row) {
+		return oneOffGroup{row: row}
+	}
 	return groupBehindTask{row}
 }
 

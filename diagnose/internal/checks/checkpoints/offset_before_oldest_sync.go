@@ -72,7 +72,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	if isOneOffWithoutFault(row) {
-		return oneOffGroup{row, translation.OldestSync}
+		return oneOffGroup{row, &translation.OldestSync}
 	}
 	return untranslatableOffset{
 		row:           row,

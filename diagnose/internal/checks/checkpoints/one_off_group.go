@@ -11,25 +11,28 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // isOneOffWithoutFault takes a partition whose offset is below every usable offset sync. It reports whether nobody may need the
-// group, and Kafka's ordinary work explains that: compaction has removed the earlier offset syncs, or a restart has sent records again.
+// group, and Kafka's ordinary work explains that: compaction has removed the earlier offset syncs, or a restart has sent records again
+// or has dropped the offset syncs (KAFKA-15905).
 func isOneOffWithoutFault(row flow.GroupPartition) bool {
 	topic, syncs, offset := row.Flow.Syncs.OrZero(), row.SyncSummary().OrZero(), row.SourceOffset().OrZero()
 	if !standing.GroupOf(row.Flow, row.Group).MayBeOneOff || syncs.DownstreamRewinds > 0 || outcome.Predict(row).LacksRecords() {
 		return false
 	}
 	isCompacted := topic.Start == 0 && topic.Records < topic.End && offset < syncs.Oldest.Upstream
-	return isCompacted || syncs.LastRewind != nil && offset < syncs.LastRewind.After.Upstream
+	losesSyncsAtRestart := row.Flow.PossibleReleases().TranslationGenerations&^mm2.LosesSyncsAtRestart == 0
+	return isCompacted || losesSyncsAtRestart || syncs.LastRewind != nil && offset < syncs.LastRewind.After.Upstream
 }
 
 // oneOffGroup is a group that gets no offset, and that somebody may have made to look at a few records.
 type oneOffGroup struct {
 	row        flow.GroupPartition
-	oldestSync snapshot.Sync
+	oldestSync *snapshot.Sync // nil if it is unknown which offset syncs the task has loaded
 }
 
 func (p oneOffGroup) Finding() *finding.Finding {
@@ -38,11 +41,16 @@ func (p oneOffGroup) Finding() *finding.Finding {
 		Severity: finding.Warning,
 		Kind:     finding.KindQuestion,
 		Title:    "{group} {gets|get} no offset on {target}, and may need none",
-		Cause: fmt.Sprintf("%s has no members and has never had a checkpoint. Its offset %d in %s-%d is below the oldest usable "+
-			"offset sync (source offset %d)", row.Group, row.SourceOffset().OrZero(), row.Topic, row.Part, p.oldestSync.Upstream),
+		Cause: fmt.Sprintf("%s has no members and has never had a checkpoint. Its offset %d in %s-%d is ",
+			row.Group, row.SourceOffset().OrZero(), row.Topic, row.Part),
 		Consequence: "If it is started on " + f.Target + ", auto.offset.reset decides where it begins.",
 	}
-	fd.AddEvidence("oldest usable sync", flow.FormatOffsetSync(p.oldestSync))
+	if p.oldestSync == nil {
+		fd.Cause += "probably below the offset sync with which the checkpoint task has started (KAFKA-15905)"
+	} else {
+		fd.Cause += fmt.Sprintf("below the oldest usable offset sync (source offset %d)", p.oldestSync.Upstream)
+		fd.AddEvidence("oldest usable sync", flow.FormatOffsetSync(*p.oldestSync))
+	}
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, row.Group))
 	return fd
 }
