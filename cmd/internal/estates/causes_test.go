@@ -29,6 +29,8 @@ func TestScreenFitsTheEvidence(t *testing.T) {
 		{"a group without a cause has its command beside a question", 730096, 2, flows.TwoAddresses, `No cause is known for log-shipper`, ``},
 		{"the fix of a fault comes before a question", 710129, 2, "", `Cause MM2D-318 .* Cause MM2D-206`, ``},
 		{"no group is a one-off if none has had a checkpoint", 730054, 0, "", `^BROKEN .*MM2D-208`, `one-off`},
+		{"a one-off group is a question after a restart of 3.6.2", 750086, 2, "", `smoke-test has no members .* one-off`, `probably lags`},
+		{"an info on a row does not hide its cause", 750095, 0, "", `Cause MM2D-210 .*ByteArrayConverter`, `Another warning`},
 		{"exact offsets need Read", 710065, 2, "", `1\. grant mm2doctor Read .* 2\. set the offsets`, ``},
 	} {
 		t.Run(c.name, func(t *testing.T) {

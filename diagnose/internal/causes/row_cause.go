@@ -74,8 +74,11 @@ func (p *Problems) causeOf(row flow.GroupPartition, a outcome.Assessment, findin
 	}
 	key := check.KeyOfRow(row)
 	cause := ownCause(row, a, findings.own[key])
-	if cause == nil && (a.Status != finding.PartitionOK || outcome.AreRecordsFailing(row)) {
-		cause = p.breakageOnPath(row, a, check.Covering(findings.wide, key))
+	isOnlyInfo := cause != nil && cause.finding.Severity == finding.Info && cause.acceptReason == ""
+	if (cause == nil || isOnlyInfo) && (a.Status != finding.PartitionOK || outcome.AreRecordsFailing(row)) {
+		if wider := p.breakageOnPath(row, a, check.Covering(findings.wide, key)); cause == nil || wider != nil && wider.finding.Severity > finding.Info {
+			cause = wider
+		}
 	}
 	if cause == nil && findings.ignoredSync != nil && a.Status == finding.PartitionOK && !row.TargetOffset().Known() {
 		return findings.ignoredSync // an expired commit needs no translation, but that is no sign of a working standby
