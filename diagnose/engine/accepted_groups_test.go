@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -64,5 +65,14 @@ func TestEntryForOneGroupHidesNoFaultOfOthers(t *testing.T) {
 		if slices.ContainsFunc(before.Groups[1:], isOfOthers) && after.Summary.Verdict != before.Summary.Verdict {
 			t.Errorf("%s: %s, and was %s", name, after.Summary.Verdict, before.Summary.Verdict)
 		}
+	}
+}
+
+// Only two groups show that the checkpoint task is idle.
+func TestIgnoredGroupStillShowsAFaultOfTheTask(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-612/bundle.json")
+	r, _ := Run(s, Options{ReasonToIgnoreGroup: ignoringGroups("app-00")})
+	if len(faultsWithCode(r, codes.StoreLoadFailed)) != 1 || r.Summary.Verdict != finding.VerdictBroken {
+		t.Errorf("%s: %s", r.Summary.Verdict, r.Summary.Text)
 	}
 }

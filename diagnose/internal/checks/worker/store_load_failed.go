@@ -48,13 +48,17 @@ func findFailedStoreLoad(f *flow.Flow) check.Problem {
 		return nil
 	}
 	silent := silentTask{idleTask: task}
-	for _, row := range f.GroupPartitions {
-		if row.Part >= 0 && isCheckpointDueSince(row, task.start) {
-			silent.due = append(silent.due, row)
-		}
+	isDue := func(row flow.GroupPartition) bool { return row.Part >= 0 && isCheckpointDueSince(row, task.start) }
+	if silent.due = lists.Filter(f.GroupPartitions, isDue); len(silent.due) == 0 {
+		return nil
 	}
-	if len(silent.groups()) < 2 {
-		return nil // a single group may lack a checkpoint for reasons that other checks report (MM2D-207, MM2D-214)
+	// A single group may lack a checkpoint for reasons that other checks report (MM2D-207, MM2D-214). A group that is left
+	// out of the verdict still shows what the task does.
+	isSecondWitness := func(g snapshot.Group) bool {
+		return g.ID != silent.due[0].Group && slices.ContainsFunc(f.SourceRowsOf(g.ID), isDue)
+	}
+	if len(silent.groups()) < 2 && !slices.ContainsFunc(f.Src.Groups().OrZero(), isSecondWitness) {
+		return nil
 	}
 	return silent
 }
