@@ -281,13 +281,14 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 		words = append(words, finding.ShellQuote(f.Moves.Dir))
 	}
 	run := MM2DoctorCommand(append(words, "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))...)
-	fix.Steps = []Step{ManualStep{Text: stepText, Command: run}}
+	fix.Steps = []Step{ManualStep{Text: stepText, Command: run, IsService: true}}
 	if command == "follow" {
 		fix.Steps = append(grantReadSteps(f), ManualStep{
-			Text:    stepText,
-			Command: run + " --yes", // a service has no terminal on which to confirm
-			Undo:    "stop it; the offsets that it has committed stay",
-			Effects: OnGroups(gate.Set, f.Target, ""),
+			Text:      stepText,
+			Command:   run + " --yes", // a service has no terminal on which to confirm
+			Undo:      "stop it; the offsets that it has committed stay",
+			Effects:   OnGroups(gate.Set, f.Target, ""),
+			IsService: true,
 		})
 	}
 	return fix

@@ -107,6 +107,8 @@ func forwardStep(number int, step finding.FixStep) shell.Step {
 		}
 		out.Notes = append(out.Notes, step.Change()...)
 		out.Program = shell.Sequence{step.Program, shell.Confirm{byHand}}
+	case step.IsService:
+		out.Notes, out.Program = append(out.Notes, step.Command), shell.Confirm{byHand}
 	case step.Program == nil:
 		out.Notes, out.Offered = append(out.Notes, step.Change()...), step.Command
 	default:

@@ -122,6 +122,13 @@ func TestOperatorIsAsked(t *testing.T) {
 	run(t, "fix.sh", "yes\n", "DONE", "deleted\napplied\n")
 }
 
+func TestServiceIsLeftToTheOperator(t *testing.T) {
+	service := finding.FixStep{Text: "run this as a service", Command: "echo started >>log", IsService: true}
+	writeFix(t, service, stepOf("go on", logLine("next"), nil))
+	run(t, "fix.sh", "", "echo started >>log", "")
+	run(t, "fix.sh", "yes\n", "DONE", "next\n")
+}
+
 func TestNamesStayData(t *testing.T) {
 	const ran = "echo ran >>log"
 	for _, name := range []string{

@@ -78,6 +78,8 @@ type FixStep struct {
 	Place string `json:"-"`
 	// IsVerification is set if the step only diagnoses again. A first screen has its own line for that.
 	IsVerification bool `json:"-"`
+	// IsService is set if the command runs until it is stopped, so that a script cannot wait for it.
+	IsService bool `json:"-"`
 	// Fragment is the change in the format of the user's file, unless that is a properties file.
 	Fragment []string `json:"-"`
 	// NewKey is the name that the step gives to the finding's key. Unlike Rename, it is set even if it needs review.
