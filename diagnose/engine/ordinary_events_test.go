@@ -207,3 +207,18 @@ func TestSeveralSourcesAreAQuestionInAnOlderSnapshot(t *testing.T) {
 		t.Errorf("%s: %s", r.Summary.Verdict, r.Summary.Text)
 	}
 }
+
+// slow-analytics has no offset in clicks-0, where it is 2,428 records below the oldest offset sync, and has just consumed 60.
+func TestConsumingExcusesAGroupOnlyIfItIsAboutToPassTheOffsetSync(t *testing.T) {
+	for apartMs, want := range map[int64]finding.Severity{1000: finding.Info, 30_000: finding.Error} {
+		s := livedIn(t, "slow-group-below-syncs", "slow-analytics")
+		editSourceGroup(flows.Small{Snapshot: s}.AddPrevious(apartMs).Snapshot, "slow-analytics", func(g *snapshot.Group) {
+			g.Offsets.OrZero()[0].Offset -= 60
+		})
+		r, _ := Run(s, Options{})
+		fd, got := flows.FindingOf(r, "MM2D-206"), outcomeOfGroup(t, r, "slow-analytics").Outcome
+		if fd.Severity != want || want == finding.Error && got != finding.OutcomeNoOffset {
+			t.Errorf("in %d ms: %s, outcome %s: %s", apartMs, fd.Severity, got, fd.Cause)
+		}
+	}
+}

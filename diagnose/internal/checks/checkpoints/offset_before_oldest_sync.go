@@ -169,7 +169,9 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 			frozenAt, finding.FormatCount(p.sourceOffset-frozenAt))
 	}
 	if before, isConsuming := row.PreviousSourceOffset(); isConsuming {
-		fd.Severity = finding.Info // its offset will become translatable
+		if p.isAboutToPass(before) {
+			fd.Severity = finding.Info
+		}
 		fd.Cause += fmt.Sprintf(". The committed offset is changing (it was %d a moment ago)", before)
 	}
 	if isBlockedOnTarget(row) {
@@ -190,6 +192,18 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		}
 	}
 	return fd
+}
+
+// isAboutToPass reports whether the group, at its pace since the previous snapshot, reaches the oldest offset sync in the time
+// that a checkpoint may take anyway. A slower group may be without an offset for hours.
+func (p untranslatableOffset) isAboutToPass(previousOffset int64) bool {
+	f, consumed := p.row.Flow, p.sourceOffset-previousOffset
+	if consumed <= 0 {
+		return false
+	}
+	elapsedMs := f.Model.SnapshotEndMs - f.InPreviousSnapshot().Model.SnapshotEndMs
+	neededMs := float64(p.oldestSync.Upstream-p.sourceOffset) / float64(consumed) * float64(elapsedMs)
+	return !standing.DeadlinesOf(f).Checkpoint.FitsIn(int64(neededMs))
 }
 
 // isDueToOldRelease reports whether the topic has an offset sync for the group, and the release keeps only the newest (KAFKA-14666).
