@@ -47,6 +47,7 @@ func (t *printer) groupRows() (rows []groupRow) {
 		return cmp.Or(
 			cmp.Compare(b.skipped.high, a.skipped.high),
 			cmp.Compare(b.evidence.Unverified, a.evidence.Unverified),
+			cmp.Compare(a.optionalRank(), b.optionalRank()),
 			cmp.Compare(b.skippedNow.low, a.skippedNow.low),
 			cmp.Compare(b.duplicates.UncountedLag, a.duplicates.UncountedLag),
 			cmp.Compare(b.evidence.Assumed, a.evidence.Assumed),
@@ -56,6 +57,14 @@ func (t *printer) groupRows() (rows []groupRow) {
 		)
 	})
 	return rows
+}
+
+// optionalRank puts the groups that the operator ignores last, since a table may end before them.
+func (r groupRow) optionalRank() int {
+	if r.group.IsOptional {
+		return 1
+	}
+	return 0
 }
 
 func (r groupRow) hasOffsets() bool {
