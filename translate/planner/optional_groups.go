@@ -91,6 +91,9 @@ func (x *rowDraft) isRefused() bool { return x.row.Action == plan.ActionRefused 
 
 // omit records rows that leave the plan, with the code that explains it.
 func (d *Draft) omit(g *groupDraft, rows []*rowDraft, code finding.Code) {
+	for _, x := range rows { // the state file keeps their offsets, and the risks are only reported for rows in the plan
+		x.doubtSkipped("the group was ignored, so its offsets were not checked for skipped records")
+	}
 	omitted := g.group
 	omitted.RefusalCode, omitted.Rows = code, lists.Map(rows, func(x *rowDraft) plan.Row { return *x.row })
 	d.omitted = append(d.omitted, omitted)
