@@ -23,7 +23,7 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 // StrandedOffsetsSteps follow a fix that starts the checkpoint task anew. From 3.4.1 to 3.7.0, that task translates nothing below the
 // newest offset sync (KAFKA-15905), so a stopped group would still get no offset.
 func StrandedOffsetsSteps(f *flow.Flow) []Step {
-	if possible := f.PossibleReleases().TranslationGenerations; possible&^mm2.LosesSyncsAtRestart != 0 {
+	if !f.PossibleReleases().LoseSyncsAtRestart() {
 		return nil
 	}
 	return SetExactOffsetsSteps(f, lists.Filter(f.GroupPartitions, func(row flow.GroupPartition) bool {

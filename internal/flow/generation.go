@@ -171,3 +171,13 @@ func (f *Flow) IsReleaseBefore330() bool {
 	g, one := f.PossibleReleases().TranslationGenerations.SingleMember()
 	return one && g == mm2.Gen24
 }
+
+// LoseSyncsAtRestart reports whether every possible release loads only the newest offset sync when it starts (KAFKA-15905).
+func (r *PossibleReleases) LoseSyncsAtRestart() bool {
+	return r.TranslationGenerations&^mm2.LosesSyncsAtRestart == 0
+}
+
+// MayLoseSyncsAtRestart reports whether one of them does.
+func (r *PossibleReleases) MayLoseSyncsAtRestart() bool {
+	return r.TranslationGenerations&mm2.LosesSyncsAtRestart != 0
+}

@@ -72,7 +72,7 @@ func reasonForUnusedSync(row flow.GroupPartition) duplicatesReason {
 	}
 	// The records in MirrorMaker 2's topics may show a newer release than the one that has run since the restart.
 	releases := f.PossibleReleases()
-	mayHaveBug := releases.Version.IsZero() || releases.TranslationGenerations&mm2.LosesSyncsAtRestart != 0
+	mayHaveBug := releases.Version.IsZero() || releases.MayLoseSyncsAtRestart()
 	if start, isKnown := f.LastCheckpointTaskStartTime(); mayHaveBug && (!isKnown || start > row.CheckpointTime()) {
 		return syncsMayBeLost
 	}

@@ -186,7 +186,7 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		if fd.Bugs = []string{bug}; p.hasSafeOffset {
 			fd.Notice = "the offset on " + f.Target + " is probably frozen since MirrorMaker 2 restarted (" + bug + ")"
 		}
-	case f.PossibleReleases().TranslationGenerations&^mm2.LosesSyncsAtRestart == 0:
+	case f.PossibleReleases().LoseSyncsAtRestart():
 		if fd.Bugs = []string{bug}; fd.Notice != "" {
 			fd.Notice += " (" + bug + ")"
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
@@ -25,7 +24,7 @@ func isOneOffWithoutFault(row flow.GroupPartition) bool {
 		return false
 	}
 	isCompacted := topic.Start == 0 && topic.Records < topic.End && offset < syncs.Oldest.Upstream
-	losesSyncsAtRestart := row.Flow.PossibleReleases().TranslationGenerations&^mm2.LosesSyncsAtRestart == 0
+	losesSyncsAtRestart := row.Flow.PossibleReleases().LoseSyncsAtRestart()
 	return isCompacted || losesSyncsAtRestart || syncs.LastRewind != nil && offset < syncs.LastRewind.After.Upstream
 }
 

@@ -14,14 +14,6 @@ import (
 // Up to 3.7.0, a checkpoint task that starts loads only the newest offset sync, and none of its earlier checkpoints. For a group
 // below that offset sync, it then writes no checkpoint, and does not commit the last one (KAFKA-15905).
 
-func mayLoseSyncsAtRestart(f *flow.Flow) bool {
-	return f.PossibleReleases().TranslationGenerations&mm2.LosesSyncsAtRestart != 0
-}
-
-func losesSyncsAtRestart(f *flow.Flow) bool {
-	return f.PossibleReleases().TranslationGenerations&^mm2.LosesSyncsAtRestart == 0
-}
-
 // loadedSync returns the only offset sync that such a task has loaded, and whether the group is below it.
 func loadedSync(row flow.GroupPartition) (_ snapshot.Sync, isGroupBelow bool) {
 	translated := flow.TranslatorForGeneration(row.Flow, mm2.Gen352, row.SyncSummary().OrZero()).Translate(row.SourceOffset().OrZero())
@@ -53,14 +45,14 @@ func Forgotten(row flow.GroupPartition) tristate.Value {
 func isUncommittedBelowNewestSync(row flow.GroupPartition) bool {
 	f, syncs := row.Flow, row.SyncSummary().OrZero()
 	isBelowNewestSync := syncs != nil && row.SourceOffset().ValueOr(flow.UnboundedOffset) < syncs.Newest.Upstream
-	return mayLoseSyncsAtRestart(f) && isBelowNewestSync && flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row})
+	return f.PossibleReleases().MayLoseSyncsAtRestart() && isBelowNewestSync && flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row})
 }
 
 // IsLeftToRest reports whether a task that commits for other groups no longer holds the group's uncommitted checkpoint. Its next
 // checkpoint ends that. If the release may be free of the bug, a group without any offset is not given that excuse.
 func IsLeftToRest(row flow.GroupPartition) bool {
 	f := row.Flow
-	isExplained := row.TargetOffset().Known() || losesSyncsAtRestart(f)
+	isExplained := row.TargetOffset().Known() || f.PossibleReleases().LoseSyncsAtRestart()
 	if !isExplained || !flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row}) || !IsCommitting(f) {
 		return false
 	}
@@ -70,7 +62,7 @@ func IsLeftToRest(row flow.GroupPartition) bool {
 	start, isStartKnown := f.LastCheckpointTaskStartTime()
 	isOfEarlierTask := isStartKnown && row.CheckpointTime() < start && start < lastCommitTime(f)
 	// An affected task would have written the checkpoint again, if it could translate the same offset.
-	return isOfEarlierTask && mayLoseSyncsAtRestart(f) && (isCheckpointForgotten(row) || offsetbounds.HasPassedCheckpoint(row))
+	return isOfEarlierTask && f.PossibleReleases().MayLoseSyncsAtRestart() && (isCheckpointForgotten(row) || offsetbounds.HasPassedCheckpoint(row))
 }
 
 // hasJustReachedLoadedSync reports whether a new checkpoint may be the first that such a task holds. The wait for its commit began
@@ -79,7 +71,7 @@ func hasJustReachedLoadedSync(row flow.GroupPartition) bool {
 	f, commit, syncs := row.Flow, row.SourceOffset().OrZero(), row.SyncSummary().OrZero()
 	start, isStartKnown := f.LastCheckpointTaskStartTime()
 	isNew := msSince(f, row.CheckpointTime()) <= commitDeadlineMs(f)
-	if !isStartKnown || !isNew || syncs == nil || !mayLoseSyncsAtRestart(f) || UncommittedSince(row) >= start {
+	if !isStartKnown || !isNew || syncs == nil || !f.PossibleReleases().MayLoseSyncsAtRestart() || UncommittedSince(row) >= start {
 		return false
 	}
 	loaded, _ := loadedSync(row)
@@ -103,7 +95,7 @@ func FrozenBelow(row flow.GroupPartition) *snapshot.Sync {
 	f, checkpoint, syncs := row.Flow, row.Checkpoint().OrZero(), row.SyncSummary().OrZero()
 	start, isStartKnown := f.LastCheckpointTaskStartTime()
 	wasPassedOver := isStartKnown && checkpoint.Time < start && start < f.LastCheckpointTime()
-	if syncs == nil || !mayLoseSyncsAtRestart(f) || !wasPassedOver || !offsetbounds.HasConsumedPastTargetOffset(row) {
+	if syncs == nil || !f.PossibleReleases().MayLoseSyncsAtRestart() || !wasPassedOver || !offsetbounds.HasConsumedPastTargetOffset(row) {
 		return nil
 	}
 	loaded, isBelow := loadedSync(row)
@@ -129,7 +121,7 @@ func BehindTask(row flow.GroupPartition) tristate.Value {
 func mayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
 	f, syncs := row.Flow, row.SyncSummary().OrZero()
 	isBelowNewestSync := syncs != nil && syncs.Newest.Upstream > row.SourceOffset().OrZero()
-	return mayLoseSyncsAtRestart(f) && isBelowNewestSync && row.Checkpoint().Absent() && f.LastCheckpointTime() != 0
+	return f.PossibleReleases().MayLoseSyncsAtRestart() && isBelowNewestSync && row.Checkpoint().Absent() && f.LastCheckpointTime() != 0
 }
 
 // isBehindItsTask reports whether a group lacks a checkpoint as that bug would have it, although the task's start time is
@@ -138,7 +130,7 @@ func mayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
 func isBehindItsTask(row flow.GroupPartition) bool {
 	f, offset := row.Flow, row.SourceOffset().OrZero()
 	isInLog := offset >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
-	if !losesSyncsAtRestart(f) || !isInLog || !row.IsAssignedToCheckpointTask().OrZero() {
+	if !f.PossibleReleases().LoseSyncsAtRestart() || !isInLog || !row.IsAssignedToCheckpointTask().OrZero() {
 		return false
 	}
 	return slices.ContainsFunc(flow.SyncsSinceLastRewind(row.SyncSummary().OrZero()), func(s syncstore.Sync) bool {
