@@ -21,7 +21,7 @@ func TestScreenFitsTheEvidence(t *testing.T) {
 		{"lost converters are set before anything is deleted", 710002, 2, "", `MM2D-210.* Fix Set converters`, `destroys data`},
 		{"a moved offset-syncs topic is not deleted", 710002, 2, "", `Fix Set the offsets of these groups`, `backfill-check, warehouse`},
 		{"a lost policy is set again, and nothing is deleted", 710016, 2, "", `MM2D-209.*IdentityReplicationPolicy"`, `destroys data`},
-		{"a policy that has just changed has its step", 710016, 0, flows.TwoAddresses, `If not, give the checkpoint connector`, `in a minute`},
+		{"a policy that has just changed has its step", 710016, 0, flows.TwoAddresses, `only if the change of the connectors is complete\. Give the checkpoint connector`, `in a minute`},
 		{"misnamed checkpoints are history after the cure", 710016, cure + 2, "", `exit 0$`, `MM2D-218`},
 		{"a restart is no fault of a job that does not run", 710086, 0, "", `^HEALTHY`, `went backwards`},
 		{"an ACL is named while offset sync is off", 710114, 1, "", `MM2D-301.*MM2D-306 \(pricing\)`, ``},

@@ -25,6 +25,7 @@ const (
 	NoAccessWithoutACL
 	NoGroupOffsetSync
 	RecordsUnreadThere
+	ChangeIsComplete
 )
 
 // ProductionStillOn and ProductionMovedTo are the two answers to the question which side is production.
@@ -62,6 +63,8 @@ func (c Condition) String() string {
 		return "MirrorMaker 2 syncs no group offsets to " + c.Cluster
 	case RecordsUnreadThere:
 		return "the groups have not read these records on " + c.Cluster
+	case ChangeIsComplete:
+		return "the change of the connectors is complete"
 	}
 	return ""
 }

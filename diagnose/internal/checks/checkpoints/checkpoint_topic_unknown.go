@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -59,8 +60,10 @@ func (p recentNameMismatch) Finding() *finding.Finding {
 }
 
 func (p recentNameMismatch) Fixes(check.MergedFinding) []repair.Fix {
-	text := "Is the change still being applied? If not, give the checkpoint connector the policy of the source connector."
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), configureConnectorStep(namingMismatch(p.flow).requiredSettings))
+	text := "Give the checkpoint connector the policy of the source connector."
+	fixes := repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), configureConnectorStep(namingMismatch(p.flow).requiredSettings))
+	fixes[0].If = gate.Condition{Kind: gate.ChangeIsComplete}
+	return fixes
 }
 
 // namesUnknownReason returns why the topic names in the checkpoints cannot be compared with the target's topics, or nil if
