@@ -167,13 +167,14 @@ func TestComparedRecordsOfARecreatedTopicProveNoSkip(t *testing.T) {
 	}
 }
 
-// knownFalseExit0 has the seeds from 100001 to 101000 that have had a false exit code 0, and whether they still do.
+// knownFalseExit0 has seeds that have had a false exit code 0, and whether they still do.
 var knownFalseExit0 = map[uint64]bool{
 	100529: false, // records did not arrive, beside a warning of duplicates
 	100539: false, // a topic was dropped, and its offset syncs were in a topic that is no longer used
 	100399: false, // a refused commit that is not yet overdue
 	100826: false,
 	100673: false, // with two addresses, a lagging group's checkpoint that had been frozen for three minutes
+	800388: true,  // with --group, offset sync is off, and an offset that was copied by hand still skips nothing
 }
 
 func TestKnownFalseExitCodes0(t *testing.T) {
@@ -204,6 +205,8 @@ var knownFalseExit0WithPast = map[uint64]bool{
 	600200: true,  // the same
 	600381: true,  // the same, and nothing shows two addresses that the connector tolerates errors
 	600204: true,  // another producer's records lie below the first offset sync of a new offset-syncs topic, and no offset shows them
+	900198: true,  // with --group, dropped records that may not be read, and whose offset syncs are compacted
+	900438: true,  // with --group, a group that a failover would harm
 }
 
 func TestKnownFalseExitCodes0WithPast(t *testing.T) {

@@ -14,13 +14,13 @@ type totals struct {
 
 // bestTotals are the best that the product has reached, by the number of estates from seed 1 on. Raise them when it does better.
 var bestTotals = map[uint64]totals{
-	24:  {right: 419, rightOrDeciding: 419, healed: 19, falseExit0: 0, falseAlarm: 0, newSkips: 0},
+	24:  {right: 440, rightOrDeciding: 444, healed: 19, falseExit0: 0, falseAlarm: 0, newSkips: 0},
 	200: {right: 3265, rightOrDeciding: 3265, healed: 143, falseExit0: 0, falseAlarm: 4, newSkips: 1},
 }
 
 // bestTotalsWithPast are those of the second mix.
 var bestTotalsWithPast = map[uint64]totals{
-	8: {right: 76, rightOrDeciding: 76, healed: 1, falseExit0: 0, falseAlarm: 2, newSkips: 0},
+	8: {right: 88, rightOrDeciding: 92, healed: 3, falseExit0: 0, falseAlarm: 0, newSkips: 0},
 }
 
 // healingLeeway allows for estates whose healing has ended differently on a loaded machine. The grades of the looks have not.
