@@ -2,13 +2,13 @@ package repair
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -30,7 +30,7 @@ func IgnoreOneOffGroupsLine(f *flow.Flow, groups []string) string {
 }
 
 // generatedName matches a name that ends in a random ID or a UUID, such as ci-smoke-38750e47, and captures what precedes that.
-var generatedName = regexp.MustCompile(`^(.*?[-_.])[0-9a-f]{8}[0-9a-f-]*$`)
+var generatedName = lazy.MustCompile(`^(.*?[-_.])[0-9a-f]{8}[0-9a-f-]*$`)
 
 // prefixOfOneOff returns a name without its generated ID, or else without its last part.
 func prefixOfOneOff(group string) string {
