@@ -98,7 +98,7 @@ func bugThatDropsSyncs(row flow.GroupPartition) duplicatesReason {
 	switch {
 	case generations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0:
 		return onlyNewestSync
-	case generations&^mm2.LosesSyncsAtRestart == 0, standing.ChainOf(row).Checkpoint.FrozenBelow != nil:
+	case f.PossibleReleases().LoseSyncsAtRestart(), standing.ChainOf(row).Checkpoint.FrozenBelow != nil:
 		return syncsLostInRestart
 	}
 	return unknownReason
