@@ -44,7 +44,8 @@ func TestSeveralFlowsBetweenTwoAddresses(t *testing.T) {
 				}
 				dst.topic("heartbeats", 1, heartbeatRecord(t, "a", "b"), heartbeatRecord(t, "c", tt.targetOfC))
 
-				found, err := DiscoverFlows(t.Context(), ClusterPair{Source: src.open("", "", nil).Client, Target: dst.open("", "", nil).Client, Now: time.Now()})
+				pair := ClusterPair{Source: src.open("", "", nil).Client, Target: dst.open("", "", nil).Client, Now: time.Now()}
+				found, err := DiscoverFlows(t.Context(), pair)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -32,7 +32,8 @@ func findUnresolvedFlow(model *flow.Model, s flow.CheckSubject) check.Problem {
 func hasStoodStill(snap *snapshot.Snapshot) bool {
 	hasSameTopics := func(a, b snapshot.Cluster) bool { return len(a.Topics.OrZero()) == len(b.Topics.OrZero()) }
 	previous := snap.Previous
-	return previous != nil && snap.StartedAt-previous.TakenAt >= activity.MaxTransientStateMs && slices.EqualFunc(snap.Clusters, previous.Clusters, hasSameTopics)
+	hasOutlastedStart := previous != nil && snap.StartedAt-previous.TakenAt >= activity.MaxTransientStateMs
+	return hasOutlastedStart && slices.EqualFunc(snap.Clusters, previous.Clusters, hasSameTopics)
 }
 
 func hasObserved(stored snapshot.UnresolvedFlow, name string) bool {
