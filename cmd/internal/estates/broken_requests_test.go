@@ -11,9 +11,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
-// requiredRequests are the survivor's metadata, groups and offsets, and the checkpoints.
+// requiredRequests are the survivor's metadata, groups and offsets, and the checkpoints. A group's id may be in use by a group of
+// any type, so only all four describe requests show that it has no members.
 var requiredRequests = []string{"ApiVersions", "Metadata", "ListOffsets", "FindCoordinator", "ListGroups", "DescribeGroups", "OffsetFetch",
-	"ConsumerGroupDescribe", "ShareGroupDescribe", "OffsetCommit", "Fetch", "Fetch a.checkpoints.internal"}
+	"ConsumerGroupDescribe", "ShareGroupDescribe", "StreamsGroupDescribe", "OffsetCommit", "Fetch", "Fetch a.checkpoints.internal"}
 
 // guardingRequests can lower or refuse an offset, so the screen must name their failure.
 var guardingRequests = []string{"Fetch mm2-offset-syncs.a.internal", "Fetch mm2-status.a.internal", "Fetch connect-status", "DescribeProducers"}
