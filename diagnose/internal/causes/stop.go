@@ -3,6 +3,7 @@ package causes
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -151,7 +152,7 @@ func (c *candidate) stopsFlow() bool {
 	if fd.Code == codes.PodNotRunning || fd.Code == codes.SameCluster { // the warning is about one pod of several, or is a guess
 		return fd.Severity == finding.Error
 	}
-	stoppingKinds := []string{syncs.KindPolicyChanged, syncs.KindAliasReplaced, worker.KindFreezesAllGroups}
+	stoppingKinds := []string{syncs.KindPolicyChanged, syncs.KindAliasReplaced, worker.KindFreezesAllGroups, replication.KindAllAwaitsReassignment}
 	return breakageOf[fd.Code].reach == stops || slices.Contains(stoppingKinds, fd.Kind)
 }
 

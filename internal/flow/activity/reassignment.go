@@ -1,6 +1,8 @@
 package activity
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -16,9 +18,7 @@ type Reassignment struct {
 // PendingReassignment returns nil unless some work of the source connector is unassigned, and the delay explains that. idleMs is
 // for how long records have waited, which dates the worker's leaving if its status has no time.
 func PendingReassignment(f *flow.Flow, idleMs int64) *Reassignment {
-	status, isFound := lists.Find(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
-		return t.Connector == flow.SourceConnectorClass && t.State == snapshot.Unassigned
-	})
+	status, isFound := lists.Find(f.Tasks.OrZero(), isUnassignedSourceWork)
 	if !isFound {
 		return nil
 	}
@@ -30,4 +30,13 @@ func PendingReassignment(f *flow.Flow, idleMs int64) *Reassignment {
 		return nil
 	}
 	return &Reassignment{Status: status, DelayMs: delayMs, LeftMs: max(0, delayMs-idleMs)}
+}
+
+// HasUnassignedSourceWork reports whether Connect has the source connector or one of its tasks as UNASSIGNED, for any reason.
+func HasUnassignedSourceWork(f *flow.Flow) bool {
+	return slices.ContainsFunc(f.Tasks.OrZero(), isUnassignedSourceWork)
+}
+
+func isUnassignedSourceWork(t snapshot.TaskStatus) bool {
+	return t.Connector == flow.SourceConnectorClass && t.State == snapshot.Unassigned
 }

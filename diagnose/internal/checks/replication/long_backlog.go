@@ -47,7 +47,10 @@ func backlogUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownR
 		return nil
 	}
 	maySkipAborted := s.Row.SourceConnector().UsesReadCommitted() && f.Src.HasTransactions() != tristate.No
-	if !maySkipAborted && !f.MayDropRecords() || awaitsWorker(s.Row) {
+	if !maySkipAborted && !f.MayDropRecords() {
+		return nil
+	}
+	if wait, isWaiting := waitOf(s.Row); isWaiting && wait.awaitsWorker() {
 		return nil
 	}
 	return snapshot.Undetermined("old records are not on the target, but they may be aborted, or dropped by the " +

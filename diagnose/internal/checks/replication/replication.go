@@ -16,7 +16,7 @@ import (
 var Checks = []check.Check{
 	notReplicated, listedTopics, partitionCount, emptyTarget, aliasLoop, stalled, startedMidLog, startedPastGroup,
 	lagging, internalNoLeader, noLeader, sameCluster, excludedByDefault, reconfigurationFails, unassigned, rejected,
-	tooFewReplicas, overdue, growing, longBacklog, dropped, gapInPartition, gapUnsettled,
+	tooFewReplicas, workerLeft, overdue, growing, longBacklog, dropped, gapInPartition, gapUnsettled,
 	abortedRecords, streamsState, streamsBacklog, recordsDiffer,
 	openTransaction, sourceRecreated, sourceRecreatedWithoutGroups, targetRecreated, twoPaths, connectorsOverlap, earlierFeed, earlierAlias,
 }

@@ -29,9 +29,23 @@ var overdue = check.Check{
 // findOverdueBacklog reports a partition whose unreplicated records have waited for longer than MirrorMaker 2 needs to
 // discover the partition and replicate them. One snapshot is enough if their timestamps are known.
 func findOverdueBacklog(row flow.GroupPartition) check.Problem {
+	p, isWaiting := waitOf(row)
+	if !isWaiting || p.awaitsWorker() { // findLeftWorker reports that once for the flow
+		return nil
+	}
+	isOverdue := p.backlog.State == lag.Stalled && backlogDeadline(row.Flow, p.backlog).FitsIn(p.idleMs)
+	cannotBegin := p.cause == causeNoResetPolicy && !p.backlog.HasAdvanced
+	if !isOverdue && !cannotBegin {
+		return nil
+	}
+	return p
+}
+
+// waitOf returns for how long a partition's backlog has waited, and why, whether or not that is too long.
+func waitOf(row flow.GroupPartition) (_ overdueBacklog, isWaiting bool) {
 	f, backlog := row.Flow, activity.Progress(row)
 	if !backlog.HasDatedBacklog() && !wasSeenToWait(row) || !canJudgeBacklog(f) || findStall(row) != nil {
-		return nil
+		return overdueBacklog{}, false
 	}
 	taskStart, isTaskStartKnown := f.LastSourceTaskStartTime()
 	if !isTaskStartKnown {
@@ -50,13 +64,7 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	}
 	p.reassignment = activity.PendingReassignment(f, p.idleMs)
 	p.cause = p.findCause(taskStart)
-	isOverdue := backlog.State == lag.Stalled && backlogDeadline(f, backlog).FitsIn(p.idleMs)
-	cannotBegin := p.cause == causeNoResetPolicy && !backlog.HasAdvanced
-	isWithoutWorker := p.cause == causeWorkerLeft && backlog.State == lag.Stalled // Connect's word needs no deadline
-	if !isOverdue && !cannotBegin && !isWithoutWorker {
-		return nil
-	}
-	return p
+	return p, true
 }
 
 // wasSeenToWait reports whether offsets that must hold records to replicate have waited from one snapshot to another.
@@ -151,7 +159,7 @@ const (
 	causeNoResetPolicy      overdueCause = "no reset policy"
 	causeMayAwaitItsTurn    overdueCause = "may await its turn"
 	causeProbablyUnassigned overdueCause = "probably unassigned"
-	causeWorkerLeft         overdueCause = "awaits reassignment"
+	causeWorkerLeft         overdueCause = kindAwaitsReassignment
 )
 
 type overdueBacklog struct {
@@ -163,13 +171,17 @@ type overdueBacklog struct {
 	cause            overdueCause
 }
 
+func (p overdueBacklog) describe() string {
+	return describeBacklog(p.row) + "; nothing was replicated for " + finding.FormatAge(p.idleMs)
+}
+
 func (p overdueBacklog) Finding() *finding.Finding {
 	row, f, idle := p.row, p.row.Flow, finding.FormatAge(p.idleMs)
 	fd := &finding.Finding{
 		Slug:     slugs.ReplicationOverdue,
 		Severity: finding.Error,
 		Kind:     string(p.cause),
-		Cause:    describeBacklog(row) + "; nothing was replicated for " + idle,
+		Cause:    p.describe(),
 		Consequence: "The partition's pending records are not on " + f.Target + ", and waiting will not bring them " +
 			"there.",
 	}
@@ -194,8 +206,6 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		fd.Title = "A partition of {topic} is not being replicated"
 		fd.Cause += ". The partition has stalled, or is waiting while the connector catches up on other partitions"
 		fd.Consequence = "If you fail over now, the unreplicated records are missing on " + f.Target + "."
-	case causeWorkerLeft:
-		describeReassignment(fd, f, p.reassignment)
 	case causeProbablyUnassigned:
 		fd.Cause += ". The source tasks are older than the partition's first record, so probably no task is assigned " +
 			"to it (MM2D-124)"
@@ -208,8 +218,6 @@ func (p overdueBacklog) Finding() *finding.Finding {
 func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	switch p.cause {
-	case causeWorkerLeft:
-		return awaitReassignmentFix(f, p.reassignment)
 	case causeProbablyUnassigned:
 		return assignNewPartitionsFix(f)
 	case causeStartsAtLatest:

@@ -30,7 +30,7 @@ func findStall(row flow.GroupPartition) check.Problem {
 	if !ok || p.nextUnknown != nil || p.mayBeAborted() || !p.hadBacklog() {
 		return nil
 	}
-	if activity.PendingReassignment(row.Flow, activity.Progress(row).UnchangedMs) != nil { // findOverdueBacklog names that
+	if activity.PendingReassignment(row.Flow, activity.Progress(row).UnchangedMs) != nil { // findLeftWorker names that
 		return nil
 	}
 	return p
