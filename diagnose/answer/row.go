@@ -163,7 +163,12 @@ func isAtRisk(g *finding.GroupOutcome, cause *finding.Finding) bool {
 	getsRecords := g.Outcome == finding.OutcomeResumes || g.Outcome == finding.OutcomeDuplicates
 	isExcused := cause != nil && cause.HasGivenSeverity && g.Outcome != finding.OutcomeSkipsRecords
 	lacksRecords := len(g.ExcludedTopics) > 0 || len(g.NotArriving) > 0
-	return (!getsRecords || g.AwaitsOffset || lacksRecords || runsOnBothClusters(cause)) && !isExcused
+	return (!getsRecords || g.AwaitsOffset || lacksRecords || runsOnBothClusters(cause) || mayHarmUnseen(cause)) && !isExcused
+}
+
+// mayHarmUnseen reports whether a warning leaves open what a failover would do, although the group's offsets look right.
+func mayHarmUnseen(cause *finding.Finding) bool {
+	return cause != nil && (cause.Kind == finding.KindUnconfirmed || cause.Code == codes.ReplicationStalled)
 }
 
 // runsOnBothClusters reports whether consumers on the target move the group's offsets. Those skip records whenever these consumers

@@ -226,6 +226,8 @@ type Summary struct {
 	Headline string   `json:"-"`
 	Cautions []string `json:"-"`
 	Remarks  []string `json:"-"`
+	// Reservations say on what it rests that some groups would resume, although no record is known to be at risk.
+	Reservations []string `json:"-"`
 }
 
 type StageStatus struct {
@@ -400,6 +402,9 @@ const KindQuestion = "question"
 
 // KindGrowingLag is the Finding.Kind of a replication lag that waiting does not end.
 const KindGrowingLag = "growing"
+
+// KindUnconfirmed is the Kind of a warning that would be an error, unless something holds that nothing shows. Its groups are at risk.
+const KindUnconfirmed = "unconfirmed"
 
 // IsInconclusive reports whether the finding needs investigation but does not prove that a flow is broken.
 func (f *Finding) IsInconclusive() bool {

@@ -174,7 +174,7 @@ var knownFalseExit0 = map[uint64]bool{
 	100399: false, // a refused commit that is not yet overdue
 	100826: false,
 	100673: false, // with two addresses, a lagging group's checkpoint that had been frozen for three minutes
-	800388: true,  // with --group, offset sync is off, and an offset that was copied by hand still skips nothing
+	800388: false, // with --group, offset sync is off, and an offset that was copied by hand still skips nothing
 }
 
 func TestKnownFalseExitCodes0(t *testing.T) {
@@ -206,7 +206,7 @@ var knownFalseExit0WithPast = map[uint64]bool{
 	600381: true,  // the same, and nothing shows two addresses that the connector tolerates errors
 	600204: true,  // another producer's records lie below the first offset sync of a new offset-syncs topic, and no offset shows them
 	900198: true,  // with --group, dropped records that may not be read, and whose offset syncs are compacted
-	900438: true,  // with --group, a group that a failover would harm
+	900438: false, // with --group, a quiet group while the only worker is replaced
 }
 
 func TestKnownFalseExitCodes0WithPast(t *testing.T) {

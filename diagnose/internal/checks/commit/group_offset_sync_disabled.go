@@ -120,8 +120,13 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 		// Group offset sync in one direction only is the usual active/standby setup.
 		fd.Severity = finding.Info
 		fd.Cause += ". The group does not live on " + f.Source
+	case offsetbounds.MayCatchUp(row):
+		fd.Severity = finding.Warning
 	case !p.dependsOnSync, mayBeServedByAnother(row):
 		fd.Severity = finding.Warning
+		if p.setting.Default { // nobody has chosen that, so whoever has set the offset may have done so only once
+			fd.Kind = finding.KindUnconfirmed
+		}
 	case standing.ScopeOf(f.Model).IsForMove && !p.setting.Default: // the operator has turned it off, and the move sets the offsets itself
 		fd.Severity = finding.Warning
 	}
@@ -172,9 +177,9 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	return fixes
 }
 
-// mayBeServedByAnother reports whether follow, or another writer, may advance the offset in MirrorMaker 2's place.
+// mayBeServedByAnother reports whether a writer that has left no state file may advance the offset in MirrorMaker 2's place.
 func mayBeServedByAnother(row flow.GroupPartition) bool {
-	return offsetbounds.MayCatchUp(row) || standing.ChainOf(row).Commit.IsCurrent && !standing.UpkeepOf(row.Flow, row.Group).HasNoWriter
+	return standing.ChainOf(row).Commit.IsCurrent && !standing.UpkeepOf(row.Flow, row.Group).HasNoWriter
 }
 
 func oppositeFlowSyncs(f *flow.Flow) bool {

@@ -147,6 +147,9 @@ func (p droppedRecords) Finding() *finding.Finding {
 		return fd
 	}
 	fd.Severity, fd.Title = finding.Warning, "Records in the middle of {topic} may have been dropped"
+	if !row.SourceConnector().HasTransforms() { // nothing drops records on purpose
+		fd.Kind = finding.KindUnconfirmed
+	}
 	fd.Consequence = "Unconsumed records may be missing on " + f.Target + ". The gap in the offsets may also hold " +
 		"only transaction markers or consumed records. Run mm2doctor compare to find out."
 	return fd
