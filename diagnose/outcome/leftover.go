@@ -135,12 +135,20 @@ func isHarmlessOnTarget(row flow.GroupPartition) bool {
 	isUsedOnTarget := p.Moved || row.ActiveOnTarget()
 	isOverGivenLimit := row.Flow.Model.HasGivenDuplicatesLimit() && ExceedsDuplicatesLimit(row)
 	// The leftover may be the only offset in a topic whose replication has stopped.
-	hidesStop := (areRecordsHeldUp(row) || activity.Progress(row).CatchUp.Length != lag.NotLong) && !standing.JobsOf(row.Flow).Process.IsIdle
+	isHeldUp := areRecordsHeldUp(row) || activity.Progress(row).CatchUp.Length != lag.NotLong
+	hidesStop := isHeldUp && !standing.JobsOf(row.Flow).Process.IsIdle && !hasRunningReader(row)
 	// Two clusters never delete their segments at the same record. Decide keeps that doubt, which no offset would remove.
 	absent := offsetbounds.AbsentRecords(row)
 	mayHaveDeletedFirst := isAbandoned(row) && absent.Dropped.Max == 0 && absent.Deleted.Min == 0
 	getsRecords := (p.Missing == nil || mayHaveDeletedFirst) && row.TargetPartition().Known() && !hidesStop
 	return isMissingOrSafe && getsRecords && !isInvalid && !isUsedOnTarget && !isOverGivenLimit
+}
+
+// hasRunningReader reports whether the row of another group shows what happens to the partition's records.
+func hasRunningReader(row flow.GroupPartition) bool {
+	return slices.ContainsFunc(row.Flow.GroupsOnPartition(row.Topic, row.Part), func(other flow.GroupPartition) bool {
+		return other.IsRunningOnSource() && !isUnsubscribed(other) && other.KnownToPassCheckpointFilters() && !other.ActiveOnTarget()
+	})
 }
 
 func decideLeftover(row flow.GroupPartition, kind Leftover) Decision {
