@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -63,12 +64,21 @@ var syncedBackCache flow.Cache[map[string]bool]
 
 func topicsLastSyncedBack(f *flow.Flow) map[string]bool {
 	topics := map[string]bool{}
+	hasCheckpoint := lists.SetOf(f.CheckpointSummary.OrZero().Newest, func(c snapshot.Checkpoint) string { return c.Topic })
 	for _, back := range f.OppositeSyncSummary().OrZero().Partitions {
-		if own := f.PartitionSyncSummary(back.Topic, back.Partition); own == nil || own.Newest.Time <= back.Newest.Time {
+		own := f.PartitionSyncSummary(back.Topic, back.Partition)
+		if own == nil && !isOwnEarlierSync(f, &back, hasCheckpoint) || own != nil && own.Newest.Time <= back.Newest.Time {
 			topics[back.Topic] = true
 		}
 	}
 	return topics
+}
+
+// isOwnEarlierSync takes a partition that the flow's offset-syncs topic lacks. If the flow has translated an offset of the topic all the
+// same, it has used the other offset syncs for that, before offset-syncs.topic.location was changed.
+func isOwnEarlierSync(f *flow.Flow, other *snapshot.PartitionSyncs, hasCheckpoint map[string]bool) bool {
+	precedesOwnTopic := other.Newest.Time <= f.Syncs.OrZero().FirstRecordTime
+	return f.ReverseFlow() == nil && precedesOwnTopic && hasCheckpoint[other.Topic]
 }
 
 // DisabledTasks says what becomes of the stored tasks of an opposite flow that mm2.properties disables. Its worker starts for the
