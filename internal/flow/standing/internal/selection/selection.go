@@ -52,8 +52,12 @@ func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 		if flow.IsDeadGroupWithoutOffsets(g) || !named && isEndedConsoleConsumer(f, g) {
 			continue
 		}
-		if t := g.Type.ValueOr(""); t == kafka.TypeShare || t == kafka.TypeStreams {
-			typed = append(typed, g.ID)
+		if g.IsShareOrStreams() {
+			if f.GroupFilterDecision(g.ID).IsExcluded() && runsOnReplicatedTopic(f, g.ID) {
+				running = append(running, g.ID)
+			} else {
+				typed = append(typed, g.ID)
+			}
 			continue
 		}
 		if g.ProtocolType != "" && g.ProtocolType != "consumer" {
