@@ -31,9 +31,21 @@ func findUnreadableCheckpoints(f *flow.Flow) check.Problem {
 	case len(faults) > 0 && (hasBadRecords || !mayBeIgnored):
 		return wrongConverters{flow: f, checkpoints: checkpoints, faults: faults}
 	case hasBadRecords:
-		return undecodableRecords{flow: f, checkpoints: checkpoints, areOld: badRecordsAreOld(checkpoints)}
+		return undecodableRecords{flow: f, checkpoints: checkpoints, areOld: badRecordsAreOld(checkpoints), isMended: runsWithByteArrays(f)}
 	}
 	return nil
+}
+
+// runsWithByteArrays reports whether every checkpoint connector is known to write readable checkpoints now.
+func runsWithByteArrays(f *flow.Flow) bool {
+	return !slices.ContainsFunc(f.PerConnector(flow.CheckpointConnectorClass), func(own *flow.Flow) bool {
+		running := flow.ConnectorConfig(own.Settings().Running, flow.CheckpointConnectorClass)
+		keepsBytes := func(key string) bool {
+			entry := flow.FindConfigEntry(running, key)
+			return entry != nil && mm2.EffectOfConverter(entry.Value) == mm2.KeepsBytes
+		}
+		return !keepsBytes(mm2.KeyKeyConverter) || !keepsBytes(mm2.KeyValueConverter)
+	})
 }
 
 // converterFault is a converter setting that makes a connector's records unreadable.
@@ -184,6 +196,12 @@ type undecodableRecords struct {
 	flow        *flow.Flow
 	checkpoints snapshot.CheckpointSummary
 	areOld      bool
+	isMended    bool // no converter can write more of them
+}
+
+// endsWithNextCheckpoint is false with a null record, which readers of the topic cannot skip.
+func (p undecodableRecords) endsWithNextCheckpoint() bool {
+	return p.isMended && !hasNullRecord(p.checkpoints.BadRecords)
 }
 
 func (p undecodableRecords) Finding() *finding.Finding {
@@ -196,6 +214,12 @@ func (p undecodableRecords) Finding() *finding.Finding {
 		fd.Consequence = "MirrorMaker 2 and Kafka's MirrorClient skip them."
 		return fd
 	}
+	if p.endsWithNextCheckpoint() {
+		fd.Cause = fmt.Sprintf("%s on %s ends with %s that cannot be read as a checkpoint. The connector's converters are right, "+
+			"so they come from earlier settings or from another producer", c.Topic, f.Target, finding.CountWithNoun(int(c.BadCount), "record"))
+		fd.Consequence = "MirrorMaker 2 and Kafka's MirrorClient skip them."
+		return fd
+	}
 	fd.Cause = fmt.Sprintf("%s on %s contains %s that cannot be read as a checkpoint. Such records come from "+
 		"another producer, or from a converter other than ByteArrayConverter",
 		c.Topic, f.Target, finding.CountWithNoun(int(c.BadCount), "record"))
@@ -205,6 +229,10 @@ func (p undecodableRecords) Finding() *finding.Finding {
 func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
+	if p.endsWithNextCheckpoint() {
+		return repair.MM2Fix("Wait for the next checkpoint, which comes once a group has consumed further. "+
+			"If more of these records come, stop the other producer that writes to the topic.", wait)
+	}
 	steps := []repair.Step{repair.ManualStep{
 		Text: "stop any other producer that writes to " + f.CheckpointsTopic +
 			": only the checkpoint connector may write to it",
