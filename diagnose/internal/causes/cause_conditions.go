@@ -99,6 +99,11 @@ func haveSyncsRewound(row flow.GroupPartition) bool {
 	return ok || syncs.IsSplitByPolicy(row)
 }
 
+// isFaultAfterRewind leaves the question whether a group needs an offset to itself, whatever the rewind does to other groups.
+func isFaultAfterRewind(cause, effect *candidate) bool {
+	return !asksIfOffsetIsNeeded(effect.finding) && whenPartition(lostSyncsInRewind)(cause, effect)
+}
+
 // lostSyncsInRewind reports whether the offset syncs that the group needs were discarded when the connector re-read the source partition.
 func lostSyncsInRewind(row flow.GroupPartition) bool {
 	b, ok := syncs.LastSyncRewind(row)

@@ -121,7 +121,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
 		{codes.OffsetSyncsNotCompacted, wereNeededSyncsDeleted},
 		{codes.OffsetSyncsTwice, whenPartition(isBeforeOldestSync)},
-		{codes.OffsetSyncRewound, whenPartition(lostSyncsInRewind)},
+		{codes.OffsetSyncRewound, isFaultAfterRewind},
 		{codes.ReplicatedFromTheMiddle, whenPartition(isBeforeFirstReplicatedRecord)},
 		{codes.CheckpointTopicUnknown, nil},
 		{codes.CheckpointTaskStorm, losesSyncsOnRestart},
