@@ -31,6 +31,7 @@ const (
 	syncsMayBeLost      // the same, if the release has it
 	onlyNewestSync      // KAFKA-14666
 	sparseSyncs         // the store keeps fewer for older records, and a burst leaves few
+	heldOffset          // follow keeps the offset, and can show no higher one to be safe
 )
 
 func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts, excess outcome.Excess) duplicatesReason {
@@ -40,6 +41,8 @@ func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts, 
 	}
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	switch {
+	case offsetbounds.KeepsUp(row) && !offsetbounds.KeepsUpWithinLimit(row):
+		return heldOffset
 	case standing.ChainOf(row).Commit.IsLeftToRest:
 		return cmp.Or(bugThatDropsSyncs(row), syncsMayBeLost)
 	case origin == finding.FromIntervals:
@@ -145,6 +148,8 @@ func (p manyDuplicates) describeReason() string {
 			"a restart has discarded that sync (KAFKA-15905)"
 	case onlyNewestSync:
 		return "Up to version 3.4.0, only an offset past the newest offset sync is translated (KAFKA-14666)"
+	case heldOffset:
+		return "It has the offset of the state file, the highest that is known to skip nothing"
 	case sparseSyncs:
 		return "MirrorMaker 2 rounds down to an offset sync, and has few of them for old records and for bursts"
 	}
@@ -172,6 +177,8 @@ func (p manyDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
 	switch p.reason {
 	case intervals:
 		return append(shortenIntervalsFix(f), followFix(f))
+	case heldOffset:
+		return reviewHeldOffsetFix(f, p.row.Group)
 	case lateCheckpoint:
 		return searchLog(flow.CheckpointConnectorClass)
 	case lateOffsetSync:
@@ -192,6 +199,13 @@ func (p manyDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
 		return append([]repair.Fix{followFix(f)}, once...)
 	}
 	return once
+}
+
+// reviewHeldOffsetFix leaves the choice to the plan of translate, which counts the records on both sides of the obstacle.
+func reviewHeldOffsetFix(f *flow.Flow, group string) []repair.Fix {
+	text := "See what holds the offset, and what a higher one may skip. If the consumers tolerate the duplicates, raise --max-duplicates."
+	plan := repair.ManualStep{Text: "show the plan; nothing is written", Command: repair.TranslateCommand(f, "--group", group)}
+	return repair.KafkaFix(text, 0, plan)
 }
 
 // shortIntervalSeconds leaves a task with hundreds of groups the time to go through them.
