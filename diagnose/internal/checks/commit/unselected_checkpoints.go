@@ -1,6 +1,7 @@
 package commit
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -37,16 +38,18 @@ func judgeUnselectedCheckpoints(f *flow.Flow) (found unselectedCheckpoints) {
 			return false
 		}
 		g := flow.LookupGroup(f.Src, c.Group)
-		return !g.Absent() && g.OrZero().Offsets.Unknown()
+		isHidden := cmp.Or(g.Reason(), g.OrZero().Offsets.Reason()).IsRequestFailure() // also from a run without --group
+		return !g.Absent() && g.OrZero().Offsets.Unknown() && !isHidden
 	})
 	return found
 }
 
 // SyncFixNeedsAllGroups reports whether a checkpoint outside the selection could be found to skip records. Only a
-// state file, a comparison of records or a rewind in the offset syncs shows such a checkpoint.
+// state file, records that only the target has, or a rewind in the offset syncs shows such a checkpoint.
 func SyncFixNeedsAllGroups(f *flow.Flow) bool {
 	hasRewind := slices.ContainsFunc(f.Syncs.OrZero().Partitions, func(p snapshot.PartitionSyncs) bool { return p.Rewinds > 0 })
-	mayShowOne := hasRewind || f.StateWrittenAt > 0 || len(f.StoredObstacles)+len(f.RecordComparisons) > 0
+	hasTargetOnlyRecords := slices.ContainsFunc(f.RecordComparisons, func(c snapshot.RecordComparison) bool { return c.TargetOnly != nil })
+	mayShowOne := hasRewind || f.StateWrittenAt > 0 || len(f.StoredObstacles) > 0 || hasTargetOnlyRecords
 	isLeftOut := func(c snapshot.Checkpoint) bool { return f.SelectedByFlag.Topics || !f.IsGroupSelected(c.Group) }
 	return mayShowOne && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, isLeftOut)
 }
