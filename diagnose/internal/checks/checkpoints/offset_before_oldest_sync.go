@@ -48,7 +48,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 		return cmp.Or(findProbablyFrozenOffset(row), findGroupBehindTask(row))
 	}
 	if !translation.Untranslatable {
-		return nil
+		return findGroupOutrunBySyncs(row)
 	}
 	if sourceOffset < row.SourcePartition().OrZero().Start.OrZero() {
 		return nil // the offset is out of range on the source too, which is not MirrorMaker 2's fault
@@ -152,6 +152,9 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group))
 	if target := row.TargetOffset(); target.Unknown() || target.Known() && row.Checkpoint().Unknown() {
 		fd.Severity = finding.Warning
+		if target.Unknown() && target.Reason().Code == snapshot.ReasonUnreachable { // every lagging group looks so during an outage
+			fd.Severity = finding.Info
+		}
 		fd.Cause += fmt.Sprintf(". It is unknown whether the group still has a usable older offset on %s", f.Target)
 	}
 	if skipsAfterRewind(row) {
@@ -227,10 +230,15 @@ func skipsAfterRewind(row flow.GroupPartition) bool {
 }
 
 func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
-	f, rows := m.Flow, m.GroupPartitions()
-	if !p.isDueToOldRelease() || slices.ContainsFunc(rows, skipsAfterRewind) {
+	if !p.isDueToOldRelease() || slices.ContainsFunc(m.GroupPartitions(), skipsAfterRewind) {
 		return setOrAwaitOffsetsFix(m)
 	}
+	return setOffsetsAndUpgradeFix(m)
+}
+
+// setOffsetsAndUpgradeFix is for a release that keeps only the newest offset sync (KAFKA-14666).
+func setOffsetsAndUpgradeFix(m check.MergedFinding) []repair.Fix {
+	f, rows := m.Flow, m.GroupPartitions()
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate. Then upgrade %s to %s or newer, which also translates "+
 		"the offsets of groups that lag.", repair.DeploymentPhrasesFor(f).WhatToUpgrade, mm2.RecommendedRelease)
 	steps := append(repair.SetExactOffsetsSteps(f, rows), repair.UpgradeStep(mm2.RecommendedRelease))
