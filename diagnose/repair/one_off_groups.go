@@ -32,6 +32,9 @@ func IgnoreOneOffGroupsLine(f *flow.Flow, groups []string) string {
 // generatedName matches a name that ends in a random ID or a UUID, such as ci-smoke-38750e47, and captures what precedes that.
 var generatedName = lazy.MustCompile(`^(.*?[-_.])[0-9a-f]{8}[0-9a-f-]*$`)
 
+// HasGeneratedName reports whether a group's name ends in a random ID.
+func HasGeneratedName(group string) bool { return generatedName.MatchString(group) }
+
 // prefixOfOneOff returns a name without its generated ID, or else without its last part.
 func prefixOfOneOff(group string) string {
 	if match := generatedName.FindStringSubmatch(group); match != nil {

@@ -8,13 +8,14 @@ import (
 )
 
 // pendingOneOffGroups returns, for each flow that has any, the groups that wait for their first offset and may never need one.
+// Every new job waits so after its first run, and only a generated name speaks against that.
 func pendingOneOffGroups(model *flow.Model, groups []finding.GroupOutcome) (all []finding.PendingOneOffGroups) {
 	for _, f := range model.Flows {
 		var ids []string
 		for i := range groups {
 			g := &groups[i]
 			isPending := g.Flow == f.Name() && g.Outcome == finding.OutcomePending && g.AwaitsOffset
-			if isPending && standing.GroupOf(f, g.Group).MayBeOneOff {
+			if isPending && standing.GroupOf(f, g.Group).MayBeOneOff && repair.HasGeneratedName(g.Group) {
 				ids = append(ids, g.Group)
 			}
 		}
