@@ -19,6 +19,11 @@ func (r *reported) isOpen() bool {
 	return r.Severity > finding.Info && !r.first().isUnmetNeed && (asksForLog || guesses || symptomOfMessage[r.Kind] != 0)
 }
 
+// isToldByConnect reports whether the connector's status explains why replication stands still, so that it needs no clue.
+func (r *reported) isToldByConnect() bool {
+	return r.Code == codes.ReplicationStalled && r.Subject.Connector != ""
+}
+
 // stuckConnector returns the class of the connector that does not do its job, or "" if it may be either.
 func (r *reported) stuckConnector() string {
 	if len(r.ownFixes) > 0 && r.ownFixes[0].LogToSearch != "" {
@@ -30,7 +35,7 @@ func (r *reported) stuckConnector() string {
 // propose gathers the explanations of a finding from all sources.
 func (p *Problems) propose(r *reported, withNotice candidateIndex) []explanation {
 	proposed := slices.DeleteFunc(slices.Clone(r.first().explanations), func(x explanation) bool { return x.strength >= failedStep })
-	if r.flow() == nil || r.Severity == finding.Info || r.first().isUnmetNeed {
+	if r.flow() == nil || r.Severity == finding.Info || r.first().isUnmetNeed || r.isToldByConnect() {
 		return proposed
 	}
 	s := symptomOf(r.merged...)
@@ -41,7 +46,8 @@ func (p *Problems) propose(r *reported, withNotice candidateIndex) []explanation
 		further = p.explanationsInLog(s)
 	}
 	if len(r.CausedBy) == 0 {
-		if isSymptom || r.Code == codes.TroubleInLog {
+		isByDesign := r.Code == codes.TooManyDuplicates && !r.isOpen() // no other setting bears on how MirrorMaker 2 rounds
+		if isSymptom && !isByDesign || r.Code == codes.TroubleInLog {
 			further = append(further, p.explanationsInSettings(s)...)
 		}
 		if r.Log != "" || len(further) > 0 || !mayJustBeStopped(s.flow) {
