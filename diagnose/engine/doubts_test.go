@@ -69,9 +69,9 @@ func TestUnreadDoubtIsNamedWithItsReason(t *testing.T) {
 	} {
 		s := replicatedIn(t, withForeignRecords, 1950, 2410, false)
 		s.Flows[0].DoubtReading = &snapshot.DoubtReading{Stop: stop}
-		cautions := wantVerdict(t, string(stop), s.Snapshot, finding.VerdictHealthy).Summary.Cautions
-		if want := "records in doubt were not compared for billing (" + why + ")"; !slices.Contains(cautions, want) {
-			t.Errorf("%q, want %q", cautions, want)
+		got := wantVerdict(t, string(stop), s.Snapshot, finding.VerdictHealthy).Summary.Reservations
+		if want := "records in doubt were not compared for billing (" + why + ")"; !slices.Contains(got, want) {
+			t.Errorf("%q, want %q", got, want)
 		}
 	}
 }

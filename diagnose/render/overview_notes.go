@@ -23,7 +23,11 @@ func (p *printer) sayNotes(s *statements) {
 			notes = append(notes, records.DescribeLag())
 		}
 	}
-	for _, caution := range p.report.Summary.Cautions { // none begins with a name
+	cautions := p.report.Summary.Cautions
+	if p.opts.Verbose || p.report.Summary.Verdict != finding.VerdictBroken { // otherwise nothing is promised that they could limit
+		cautions = slices.Concat(cautions, p.report.Summary.Reservations)
+	}
+	for _, caution := range cautions { // none begins with a name
 		notes = append(notes, strings.ToUpper(caution[:1])+caution[1:])
 	}
 	if p.answer.Lead == nil {
@@ -88,7 +92,7 @@ func (p *printer) describeOtherRows() (notes []string) {
 	isExcluded := func(row answer.Row) bool {
 		return row.Finding == nil && row.Effect == answer.NotSynced
 	}
-	if has(isExcluded) && !p.opts.Verbose && (lead == nil || lead.Severity < finding.Error) {
+	if has(isExcluded) && !p.opts.Verbose && !hasHeadline {
 		notes = append(notes, "If a failover needs what is excluded, --group NAME shows the fix.")
 	}
 	if hasHeadline && p.report.Summary.Verdict != finding.VerdictBroken && has(awaitsOffset) {
@@ -98,7 +102,8 @@ func (p *printer) describeOtherRows() (notes []string) {
 	if lead != nil && len(lead.Fixes) > 0 && p.recordsCommand() != "" {
 		notes = append(notes, "Add --records to see whether the offsets in doubt are safe.")
 	}
-	if lead != nil && len(lead.Fixes) > 0 && p.report.Summary.NeedsRead {
+	isGrantedByFix := slices.ContainsFunc(p.shownFixes(), setsExactOffsets) // its first step does that
+	if lead != nil && len(lead.Fixes) > 0 && p.report.Summary.NeedsRead && !isGrantedByFix {
 		notes = append(notes, readAdvice)
 	}
 	return notes

@@ -113,7 +113,8 @@ func nameUnreadDoubts(s *finding.Summary, model *flow.Model, b *body) {
 		}
 	}
 	if len(groups) > 0 {
-		addCaution(s, "records in doubt were not compared for "+flow.JoinTruncated(sorted.Set(groups), 2), whyUnread(stop))
+		unread := "records in doubt were not compared for " + flow.JoinTruncated(sorted.Set(groups), 2)
+		s.Text, s.Reservations = s.Text+"; "+unread, append(s.Reservations, unread+" ("+whyUnread(stop)+")")
 	}
 }
 

@@ -29,7 +29,7 @@ func namePossibleLoss(s *finding.Summary, model *flow.Model, b *body) {
 	addCaution(s, describeFormerTopics(model, b.Groups), "delete those offsets on the target")
 	addCaution(s, describeExcludedBacklogs(model, b.Groups), "they come again only if their input is consumed again")
 	addCaution(s, describeEmptyWithoutOffset(s, b), "mm2doctor translate sets one")
-	s.Cautions = append(s.Cautions, describeConditionsOfResuming(b.Groups)...)
+	nameConditionsOfResuming(s, b.Groups)
 }
 
 // describeFittingGaps names the gaps that were not all read, and are taken to be harmless. A flow for records has them in
@@ -65,8 +65,8 @@ func partitionsWithFittingGaps(model *flow.Model, isWanted func(flow.GroupPartit
 	return flow.JoinTruncated(sorted.Set(names), 2)
 }
 
-// describeConditionsOfResuming returns what the counts in the one-line summary add to "would resume", and a row does not.
-func describeConditionsOfResuming(groups []finding.GroupOutcome) (cautions []string) {
+// nameConditionsOfResuming says what the counts in the one-line summary add to "would resume", and a row does not.
+func nameConditionsOfResuming(s *finding.Summary, groups []finding.GroupOutcome) {
 	var assuming, lacking []string
 	for _, g := range groups {
 		if outcome.Rank(g.Outcome) > outcome.Rank(finding.OutcomeDuplicates) {
@@ -80,12 +80,12 @@ func describeConditionsOfResuming(groups []finding.GroupOutcome) (cautions []str
 		}
 	}
 	if len(assuming) > 0 {
-		cautions = append(cautions, "the result for "+flow.JoinTruncated(sorted.Set(assuming), 3)+" assumes that only MirrorMaker 2 writes to the target topics")
+		s.Reservations = append(s.Reservations,
+			"the result for "+flow.JoinTruncated(sorted.Set(assuming), 3)+" assumes that only MirrorMaker 2 writes to the target topics")
 	}
 	if len(lacking) > 0 {
-		cautions = append(cautions, "of the unconsumed records, "+flow.JoinTruncated(lacking, 3))
+		s.Cautions = append(s.Cautions, "of the unconsumed records, "+flow.JoinTruncated(lacking, 3))
 	}
-	return cautions
 }
 
 func describePossiblyMissing(rows []finding.PartitionResult) string {
