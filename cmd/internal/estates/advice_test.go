@@ -31,7 +31,7 @@ type follower struct {
 	ignored  []string // the entries that it has put under ignore
 	excused  []string // the groups that those are about
 	service  string   // the command of follow, once it runs
-	journals []string // of the commands that have set offsets
+	journals []string // of the commands that have set offsets. No later command gets them, as in another directory
 }
 
 // errNotModelled marks a step that the estate cannot carry out. That is a gap of the measure, and no fault of the product.
@@ -82,10 +82,6 @@ func (f *follower) arguments(command string) ([]string, error) {
 		if arg == "state.json" {
 			args[i] = filepath.Join(f.dir, arg)
 		}
-	}
-	if args[1] == "diagnose" { // it would find them in its working directory, which the estates of one process have to share
-		isGiven := func(arg string) bool { return slices.Contains(f.journals, arg) }
-		args = append(slices.DeleteFunc(args, isGiven), f.journals...)
 	}
 	if f.settings != "" && !slices.Contains(args, "--settings") {
 		args = append(args, "--settings", f.settings)
