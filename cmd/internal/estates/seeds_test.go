@@ -1,0 +1,81 @@
+package estates
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+)
+
+// Each of these drawn estates shows one rule, among whatever else it has.
+func TestScreensOfDrawnEstates(t *testing.T) {
+	for _, c := range []struct {
+		rule     string
+		scenario *flows.Scenario
+		delay    time.Duration
+		isCured  bool
+		group    string
+		exitCode int
+		// has and lacks are patterns.
+		has, lacks string
+	}{
+		{rule: "a worker that has left stops groups that have no record waiting", scenario: flows.DrawWithPast(900438),
+			delay: 272 * time.Second, group: "on-call", exitCode: 3, has: `a worker has left.* WARN on-call`, lacks: "Suspect"},
+		{rule: "an abandoned group does not suffer from a lag that others show", scenario: flows.DrawWithPast(900076),
+			delay: 196 * time.Second, exitCode: 3, has: `OK heatmap`, lacks: `OK moderation`},
+		{rule: "a running streams group that the filter leaves out has a row", scenario: flows.DrawWithPast(900246),
+			delay: 35 * time.Second, exitCode: 1, has: `- order-stats offsets not synced running`},
+		{rule: "converters that are right again delete no checkpoints", scenario: flows.DrawWithPast(900444),
+			delay: 37 * time.Second, isCured: true, exitCode: 3, has: "Wait for the next checkpoint", lacks: "destroys data"},
+		{rule: "records that errors.tolerance may have dropped are no exit code 0", scenario: flows.DrawWithPast(900121),
+			delay: 4 * time.Minute, exitCode: 3, has: `may have been dropped \(MM2D-123\)`},
+		{rule: "an offset that was copied by hand does not excuse offset sync", scenario: flows.Draw(800388),
+			delay: 3 * time.Minute, group: "sessions", exitCode: 3, has: `sync\.group\.offsets\.enabled = true`},
+		{rule: "compared records of one group do not withhold the fix of offset sync", scenario: flows.Draw(800166),
+			delay: 30 * time.Second, group: "booking", exitCode: 1, has: `sync\.group\.offsets\.enabled = true`},
+		{rule: "a one-off stays a question beside a rewind that harms another group", scenario: flows.DrawWithPast(900312),
+			delay: 32 * time.Second, exitCode: 3, has: `\?\? backfill-check, debug-tail`},
+		{rule: "no wait gives a group on transactions a checkpoint with 2.8.2", scenario: flows.Draw(800445),
+			delay: 7 * time.Minute, exitCode: 3, has: `KAFKA-14666.*upgrade`, lacks: "Wait"},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			t.Parallel()
+			s := c.scenario
+			site, err := serve(s, t.TempDir())
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer site.Close()
+			from := s.PlantedAt()
+			if c.isCured {
+				from = s.CuredAt()
+				site.With(func(e *flows.Estate) { e.At(from, s.Cure) })
+			}
+			site.RunUntil(from + c.delay)
+			args, err := site.Arguments(s.OwnInput())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if c.group != "" {
+				args = append(args, "--group", c.group)
+			}
+			got := diagnose(site, args)
+			if got.exitCode != c.exitCode || !shows(got.text, c.has) || c.lacks != "" && shows(got.text, c.lacks) {
+				t.Errorf("want exit code %d, %q and no %q:\n%s", c.exitCode, c.has, c.lacks, got.text)
+			}
+		})
+	}
+}
+
+// The flow's earlier offset-syncs topic has the name that a flow in the opposite direction would use.
+func TestDroppedTopicIsNotTakenForReplicatedBack(t *testing.T) {
+	s := flows.Draw(800407)
+	moveOffsetSyncs := flows.Action{At: s.PlantedAt() + time.Minute, Do: func(o flows.Operator) {
+		o.Configure(func(settings flows.Settings) { settings["offset-syncs.topic.location"] = "target" }, flows.CheckpointConnector)
+	}}
+	got := screenAt(t, s, s.PlantedAt()+8*time.Minute, s.OwnInput(), moveOffsetSyncs)
+	if !strings.HasPrefix(got.text, "BROKEN") || !shows(got.text, "orders was replicated before") {
+		t.Errorf("want an error about orders:\n%s", got.text)
+	}
+}
