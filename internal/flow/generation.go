@@ -172,6 +172,11 @@ func (f *Flow) IsReleaseBefore330() bool {
 	return one && g == mm2.Gen24
 }
 
+// KeepOnlyNewestSync reports whether every possible release translates from one offset sync alone (KAFKA-14666).
+func (r *PossibleReleases) KeepOnlyNewestSync() bool {
+	return r.TranslationGenerations&^mm2.KeepsOnlyNewestSync == 0
+}
+
 // LoseSyncsAtRestart reports whether every possible release loads only the newest offset sync when it starts (KAFKA-15905).
 func (r *PossibleReleases) LoseSyncsAtRestart() bool {
 	return r.TranslationGenerations&^mm2.LosesSyncsAtRestart == 0

@@ -80,7 +80,7 @@ func (e *releaseEvidence) narrowToBefore341(f *Flow, syncs *snapshot.OffsetSyncS
 			e.Before341.Description, f.CheckpointDeadlineMs()/1000)
 		return
 	}
-	e.generations = mm2.GenerationsOf(mm2.Gen24, mm2.Gen33)
+	e.generations = mm2.KeepsOnlyNewestSync
 	e.emissions = mm2.SyncEmissionRuleSetOf(mm2.Emission24)
 	e.addEvidence("%s (3.4.0 or older)", e.Before341.Description)
 	e.checkUntranslatedOffsets(f, syncs.FirstRecordTime)

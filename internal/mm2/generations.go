@@ -97,6 +97,10 @@ func (r VersionRange) String() string {
 	return r.From.String() + " - " + r.To.String()
 }
 
+// KeepsOnlyNewestSync has the releases up to 3.4.0. Their checkpoint task holds one offset sync for each partition, and
+// extrapolates from it (KAFKA-14666).
+const KeepsOnlyNewestSync TranslationGenerationSet = 1<<Gen24 | 1<<Gen33
+
 // LosesSyncsAtRestart has the releases 3.4.1 to 3.7.0. Their checkpoint task translates from many offset syncs, but loads only
 // the newest of each partition when it starts (KAFKA-15905).
 const LosesSyncsAtRestart TranslationGenerationSet = 1<<Gen341 | 1<<Gen352

@@ -97,9 +97,8 @@ func bugThatDropsSyncs(row flow.GroupPartition) duplicatesReason {
 	if !fixed.Known || fixed.Untranslatable || fixed.TargetOffset <= row.PendingCommit(commit) {
 		return unknownReason
 	}
-	generations := f.PossibleReleases().TranslationGenerations
 	switch {
-	case generations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0:
+	case f.PossibleReleases().KeepOnlyNewestSync():
 		return onlyNewestSync
 	case f.PossibleReleases().LoseSyncsAtRestart(), standing.ChainOf(row).Checkpoint.FrozenBelow != nil:
 		return syncsLostInRestart

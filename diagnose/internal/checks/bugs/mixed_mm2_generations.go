@@ -47,7 +47,7 @@ func findContradictingRecords(f *flow.Flow) (contradictingRecords, bool) {
 		return contradictingRecords{}, false
 	}
 	generations := stated.Range.Generations()
-	mayExtrapolate := generations&mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) != 0
+	mayExtrapolate := generations&mm2.KeepsOnlyNewestSync != 0
 	mayAddOne := generations&mm2.GenerationsOf(mm2.Gen341, mm2.Gen352, mm2.Gen371) != 0
 	maySyncAtFlush := slices.ContainsFunc(append(stated.Range.Releases(), stated.Range.From), func(v mm2.Version) bool {
 		return v.SyncEmissionRule() == mm2.Emission37

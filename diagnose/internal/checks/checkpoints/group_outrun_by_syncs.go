@@ -8,14 +8,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // findGroupOutrunBySyncs takes an offset that is translatable at this moment. A release that keeps only the newest offset sync
 // (KAFKA-14666) gets a new one after each transaction, so every round of checkpoints may find a running group just below it.
 func findGroupOutrunBySyncs(row flow.GroupPartition) check.Problem {
 	f, job := row.Flow, standing.JobsOf(row.Flow).Checkpoints
-	keepsOnlyNewest := f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
+	keepsOnlyNewest := f.PossibleReleases().KeepOnlyNewestSync()
 	if !keepsOnlyNewest || !row.Checkpoint().Absent() || !row.TargetOffset().Absent() || !row.IsRunningOnSource() {
 		return nil
 	}

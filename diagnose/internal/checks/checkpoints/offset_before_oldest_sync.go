@@ -87,7 +87,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 // topic. Since 3.4.1, it keeps in memory what compaction has removed there.
 func showsOlderSyncsInTask(row flow.GroupPartition, c snapshot.Checkpoint) bool {
 	f := row.Flow
-	mayKeepOnlyNewest := f.PossibleReleases().TranslationGenerations&mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) != 0
+	mayKeepOnlyNewest := f.PossibleReleases().TranslationGenerations&mm2.KeepsOnlyNewestSync != 0
 	if mayKeepOnlyNewest || f.Model.IsFromPaste() {
 		return false
 	}
@@ -211,8 +211,7 @@ func (p untranslatableOffset) isAboutToPass(previousOffset int64) bool {
 
 // isDueToOldRelease reports whether the topic has an offset sync for the group, and the release keeps only the newest (KAFKA-14666).
 func (p untranslatableOffset) isDueToOldRelease() bool {
-	keepsOnlyNewest := p.row.Flow.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
-	return keepsOnlyNewest && p.sourceOffset >= p.row.SyncSummary().OrZero().Oldest.Upstream
+	return p.row.Flow.PossibleReleases().KeepOnlyNewestSync() && p.sourceOffset >= p.row.SyncSummary().OrZero().Oldest.Upstream
 }
 
 // isBlockedOnTarget reports whether a fault on the target would keep even a translated offset from being committed. That

@@ -13,7 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -75,7 +74,7 @@ func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	// When the upstream offset goes backwards, the checkpoint task discards its older offset syncs. That makes no
 	// difference up to 3.4.0, where it keeps only the newest one.
-	keepsMany := f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) != 0
+	keepsMany := !f.PossibleReleases().KeepOnlyNewestSync()
 	lostItsMapping := r.UpstreamDecreased && sourceOffset < r.After.Upstream && keepsMany
 	// MirrorMaker 2 commits no offset beyond the rewind for a group that is before it. A consumer on the target does.
 	hasReadPastRewind := !r.DownstreamDecreased && row.TargetOffset().ValueOr(-1) > r.After.Downstream

@@ -86,7 +86,7 @@ func hasJustReachedLoadedSync(row flow.GroupPartition) bool {
 
 // commitsOnlyLastRound holds up to 3.4.0, where each round replaces all checkpoints in the task's memory (KAFKA-12468).
 func commitsOnlyLastRound(f *flow.Flow) bool {
-	return f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
+	return f.PossibleReleases().KeepOnlyNewestSync()
 }
 
 // FrozenBelow returns the loaded offset sync if the group's checkpoint stands where that bug would leave it, and otherwise nil. The
