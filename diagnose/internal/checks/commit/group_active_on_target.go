@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -24,8 +25,13 @@ var activeOnTarget = check.Check{
 	Granularity:   finding.PerGroupPartition,
 	SplitBy:       finding.PerGroup,
 	RequiredFacts: finding.TargetGroup | finding.TargetOffset,
-	Applies:       flow.MayPassCheckpointFilters,
+	Applies:       isMeantToBeSynced,
 }.OnRow(findMembersOnTarget)
+
+// isMeantToBeSynced also holds in a topic that the filter has lost. Once its records arrive again, members on the target read them.
+func isMeantToBeSynced(model *flow.Model, s flow.CheckSubject) bool {
+	return flow.MayPassCheckpointFilters(model, s) || !s.Row.GroupFilterDecision().IsExcluded() && activity.CountStoppedByFilter(s.Row) != nil
+}
 
 // findMembersOnTarget reports a group that has members on the target. The broker accepts commits for such a group only
 // from its members, so MirrorMaker 2 cannot update its offsets.
