@@ -72,7 +72,7 @@ func translationBugs() []Bug {
 			Effect:             "A committed offset below the newest offset sync gets no checkpoint and no target offset. This affects slow or paused groups and, on a busy topic, every group after a restart.",
 			Conditions:         []Condition{behindNewestSync},
 			Symptoms:           []Symptom{symptom("the group has no checkpoint, or its checkpoint no longer advances", (*FlowFacts).checkpointMissingOrStuck)},
-			Workaround:         "Let the group pass the upstream offset of the newest offset sync, do not restart the checkpoint task before a failover, and upgrade to " + mm2.RecommendedRelease.String() + " or later.",
+			Workaround:         "Let the group pass the upstream offset of the newest offset sync, and do not restart the checkpoint task before a failover.",
 		},
 		{
 			ID:         "KAFKA-14797",
