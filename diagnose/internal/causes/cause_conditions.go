@@ -110,6 +110,8 @@ func lostSyncsInRewind(row flow.GroupPartition) bool {
 	return ok && b.UpstreamDecreased && row.SourceOffset().ValueOr(flow.UnboundedOffset) < b.After.Upstream
 }
 
+func hasLostRecords(row flow.GroupPartition) bool { return outcome.Predict(row).LacksRecords() }
+
 func refersToDeletedTargetTopic(row flow.GroupPartition) bool {
 	b, ok := syncs.LastSyncRewind(row)
 	return ok && b.DownstreamDecreased && syncs.IsGroupAffectedBySyncRewind(row, b)

@@ -116,6 +116,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 	},
 	codes.OffsetBeforeOldestSync: {
 		{codes.TargetAheadOfCheckpoint, whenPartition(lacksCheckpoint)}, // its rewind sets the offset that is not translated
+		{codes.TargetRetentionShorter, whenPartition(hasLostRecords)},   // no offset would bring them back
 		{codes.FlowNotFound, nil},
 		{codes.OffsetSyncsWrongAlias, nil},
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
