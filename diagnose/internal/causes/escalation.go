@@ -66,7 +66,8 @@ func severityOfOutcome(row flow.GroupPartition, o finding.FailoverOutcome) (_ fi
 	case finding.OutcomeDuplicates:
 		// Excess duplicates cannot be proven if the relevant offset syncs were compacted away.
 		syncs := row.SyncSummary().ValueOr(nil)
-		return finding.Warning, syncs != nil && row.SourceOffset().ValueOr(0) >= syncs.Oldest.Upstream
+		lacksAllCheckpoints := row.Flow.CheckpointSummary.Absent() // the finding about that covers every group
+		return finding.Warning, !lacksAllCheckpoints && syncs != nil && row.SourceOffset().ValueOr(0) >= syncs.Oldest.Upstream
 	case finding.OutcomeSkipsRecords, finding.OutcomeNoOffset, finding.OutcomeRecordsMissing, finding.OutcomeWrongTopic:
 		if row.TargetGroup().Unknown() || row.Checkpoint().Unknown() || row.SyncSummary().Unknown() {
 			return finding.Warning, true // the unreadable data might show a harmless cause
