@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -14,13 +15,27 @@ import (
 // findGroupBehindTask reports a lagging group without an offset on the target, in a release that has KAFKA-15905. It is for
 // a task of which it is unknown which offset syncs it has loaded.
 func findGroupBehindTask(row flow.GroupPartition) check.Problem {
-	if !row.TargetOffset().Absent() || standing.ChainOf(row).Checkpoint.BehindTask != tristate.Yes {
+	switch isBehind := standing.ChainOf(row).Checkpoint.BehindTask; {
+	case !row.TargetOffset().Absent(), isBehind == tristate.No:
 		return nil
-	}
-	if isOneOffWithoutFault(row) {
+	case isBehind == tristate.Yes && isOneOffWithoutFault(row), isBehind == tristate.Unknown && isOneOffPassedOver(row):
 		return oneOffGroup{row: row}
+	case isBehind == tristate.Yes:
+		return groupBehindTask{row}
 	}
-	return groupBehindTask{row}
+	return nil
+}
+
+// isOneOffPassedOver reports whether a task that serves other groups has had its rounds for one that nobody may need. The release
+// would only tell why it wrote no checkpoint, and leave the same question.
+func isOneOffPassedOver(row flow.GroupPartition) bool {
+	return standing.GroupOf(row.Flow, row.Group).MayBeOneOff && hasHadRounds(row) && !outcome.Predict(row).LacksRecords()
+}
+
+// hasHadRounds reports whether the group's checkpoint task has had the time for it, and is seen to write checkpoints.
+func hasHadRounds(row flow.GroupPartition) bool {
+	job := standing.JobsOf(row.Flow).Checkpoints
+	return row.IsAssignedToCheckpointTask().OrZero() && !job.IsStarting && !job.IsIdle
 }
 
 type groupBehindTask struct{ row flow.GroupPartition }

@@ -13,15 +13,13 @@ import (
 // findGroupOutrunBySyncs takes an offset that is translatable at this moment. A release that keeps only the newest offset sync
 // (KAFKA-14666) gets a new one after each transaction, so every round of checkpoints may find a running group just below it.
 func findGroupOutrunBySyncs(row flow.GroupPartition) check.Problem {
-	f, job := row.Flow, standing.JobsOf(row.Flow).Checkpoints
-	keepsOnlyNewest := f.PossibleReleases().KeepOnlyNewestSync()
-	if !keepsOnlyNewest || !row.Checkpoint().Absent() || !row.TargetOffset().Absent() || !row.IsRunningOnSource() {
+	f := row.Flow
+	if !f.PossibleReleases().KeepOnlyNewestSync() || !row.Checkpoint().Absent() || !row.TargetOffset().Absent() || !row.IsRunningOnSource() {
 		return nil
 	}
-	hasHadRounds := row.IsAssignedToCheckpointTask().OrZero() && !job.IsStarting && !job.IsIdle
 	syncs := row.SyncSummary().OrZero()
 	keepsGettingSyncs := syncs.Count > 1 && standing.DeadlinesOf(f).Checkpoint.Covers(syncs.Newest.Time)
-	if !hasHadRounds || !keepsGettingSyncs {
+	if !hasHadRounds(row) || !keepsGettingSyncs {
 		return nil
 	}
 	return groupOutrunBySyncs{row}
