@@ -1,6 +1,7 @@
 package estates
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 		delay    time.Duration
 		isCured  bool
 		group    string
+		input    flows.Input // the estate's own, if it is empty
 		exitCode int
 		// has and lacks are patterns.
 		has, lacks string
@@ -38,6 +40,14 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 32 * time.Second, exitCode: 3, has: `\?\? backfill-check, debug-tail`},
 		{rule: "no wait gives a group on transactions a checkpoint with 2.8.2", scenario: flows.Draw(800445),
 			delay: 7 * time.Minute, exitCode: 3, has: `KAFKA-14666.*upgrade`, lacks: "Wait"},
+		{rule: "a topic that the filter has lost does not hide members on the target", scenario: flows.Draw(800094),
+			delay: 3 * time.Minute, exitCode: 1, has: `no longer replicated \(MM2D-204\).*MM2D-302 \(pricing\)`},
+		{rule: "no offset is advised for records that the target has deleted", scenario: flows.DrawWithPast(900093),
+			delay: 22 * time.Second, exitCode: 1, has: `^BROKEN a->b: b has deleted unconsumed records`, lacks: "MM2D-206"},
+		{rule: "a missing checkpoints topic explains every group's duplicates", scenario: flows.DrawWithPast(900052),
+			delay: 28 * time.Second, exitCode: 1, has: "MM2D-201", lacks: "MM2D-408"},
+		{rule: "without the settings, the converters come before any other fix", scenario: flows.DrawWithPast(900139),
+			delay: 221 * time.Second, input: flows.TwoAddresses, exitCode: 1, has: "ByteArrayConverter, unless", lacks: "delete the checkpoints topic"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
@@ -53,7 +63,7 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 				site.With(func(e *flows.Estate) { e.At(from, s.Cure) })
 			}
 			site.RunUntil(from + c.delay)
-			args, err := site.Arguments(s.OwnInput())
+			args, err := site.Arguments(cmp.Or(c.input, s.OwnInput()))
 			if err != nil {
 				t.Fatal(err)
 			}

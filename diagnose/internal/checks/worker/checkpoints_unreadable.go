@@ -233,24 +233,30 @@ func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 		return repair.MM2Fix("Wait for the next checkpoint, which comes once a group has consumed further. "+
 			"If more of these records come, stop the other producer that writes to the topic.", wait)
 	}
-	steps := []repair.Step{repair.ManualStep{
-		Text: "stop any other producer that writes to " + f.CheckpointsTopic +
-			": only the checkpoint connector may write to it",
-		Interrupts: []string{"the other producer"},
-	}}
-	deleteTopic := repair.DeleteCheckpointsTopicStep()
-	steps = append(steps, repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, deleteTopic)...)
-	stopProducer := repair.MM2Fix("Stop any other producer that writes to the topic. Then delete the topic, so "+
-		"that MirrorMaker 2 writes new checkpoints.",
-		wait, steps...)
-	if !inheritsConverter(f) {
-		return stopProducer
+	var fixes []repair.Fix
+	if inheritsConverter(f) {
+		text := "Set converters on the checkpoint connector. Without them it uses the worker's converters, which may write JSON."
+		fixes = repair.MM2Fix(text, wait, byteArrayConvertersStep(f, flow.CheckpointConnectorClass))
+	} else if f.Settings().IsUnknown() {
+		text := "Set key.converter and value.converter of the checkpoint connector to " + mm2.ByteArrayConverterClass +
+			", unless it has that. With the configuration or --connect-url, diagnose shows the command."
+		fixes = repair.MM2Fix(text, wait)
 	}
-	text := "Set converters on the checkpoint connector. Without them it uses the worker's converters, which may " +
-		"write JSON."
-	setConverters := repair.MM2Fix(text, wait, byteArrayConvertersStep(f, flow.CheckpointConnectorClass))
-	// Valid checkpoints may be from before a redeployment, so they do not speak for the fix that deletes data.
-	return append(setConverters, stopProducer...)
+	return append(fixes, p.stopOtherProducerFix(wait)...)
+}
+
+// stopOtherProducerFix deletes the topic only for a null record. Readers skip any other, and the checkpoints in it are still of use.
+func (p undecodableRecords) stopOtherProducerFix(waitMs int64) []repair.Fix {
+	const text = "Stop any other producer that writes to the topic."
+	stop := repair.ManualStep{
+		Text:       "stop any other producer that writes to " + p.flow.CheckpointsTopic + ": only the checkpoint connector may write to it",
+		Interrupts: []string{"the other producer"},
+	}
+	if !hasNullRecord(p.checkpoints.BadRecords) {
+		return repair.MM2Fix(text, waitMs, stop)
+	}
+	deleteTopic := repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep())
+	return repair.MM2Fix(text+" Then delete the topic, so that MirrorMaker 2 writes new checkpoints.", waitMs, append([]repair.Step{stop}, deleteTopic...)...)
 }
 
 // inheritsConverter reports whether the checkpoint connector takes a converter from a general-purpose Connect worker.
