@@ -202,7 +202,7 @@ var knownFalseExit0WithPast = map[uint64]bool{
 	600375: false, // with two addresses, the checkpoint connector has just lost its policy
 	600957: false, // the checkpoints topic is gone, beside a warning of duplicates
 	600109: true,  // dropped records that a coarse checkpoint hides, and that may not be read
-	600200: true,  // the same
+	600200: false, // the same
 	600381: true,  // the same, and nothing shows two addresses that the connector tolerates errors
 	600204: true,  // another producer's records lie below the first offset sync of a new offset-syncs topic, and no offset shows them
 	900198: true,  // with --group, dropped records that may not be read, and whose offset syncs are compacted

@@ -231,7 +231,7 @@ func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 	wait := repair.RestartToFirstCommitMs(f)
 	if p.endsWithNextCheckpoint() {
 		return repair.MM2Fix("Wait for the next checkpoint, which comes once a group has consumed further. "+
-			"If more of these records come, stop the other producer that writes to the topic.", wait)
+			"If more of these records come, another producer writes to the topic.", wait)
 	}
 	var fixes []repair.Fix
 	if inheritsConverter(f) {
