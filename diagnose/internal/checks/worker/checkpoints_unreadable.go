@@ -253,7 +253,7 @@ func (p undecodableRecords) stopOtherProducerFix(waitMs int64) []repair.Fix {
 		Interrupts: []string{"the other producer"},
 	}
 	if !hasNullRecord(p.checkpoints.BadRecords) {
-		return repair.MM2Fix(text, waitMs, stop)
+		return repair.MM2Fix(text+" This warning ends with the next checkpoint, once a group has consumed further.", waitMs, stop)
 	}
 	deleteTopic := repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep())
 	return repair.MM2Fix(text+" Then delete the topic, so that MirrorMaker 2 writes new checkpoints.", waitMs, append([]repair.Step{stop}, deleteTopic...)...)
