@@ -196,17 +196,18 @@ func expectFalseExitCodes0(t *testing.T, draw func(uint64) *flows.Scenario, know
 
 // knownFalseExit0WithPast is the same for the second mix.
 var knownFalseExit0WithPast = map[uint64]bool{
-	500050: false, // a streams group runs
-	500079: false, // the checkpoints topic was deleted just after a restart
-	600304: false, // errors.tolerance=all has dropped records, which a coarse checkpoint hides
-	600375: false, // with two addresses, the checkpoint connector has just lost its policy
-	600957: false, // the checkpoints topic is gone, beside a warning of duplicates
-	600109: true,  // dropped records that a coarse checkpoint hides, and that may not be read
-	600200: false, // the same
-	600381: true,  // the same, and nothing shows two addresses that the connector tolerates errors
-	600204: true,  // another producer's records lie below the first offset sync of a new offset-syncs topic, and no offset shows them
-	900198: true,  // with --group, dropped records that may not be read, and whose offset syncs are compacted
-	900438: false, // with --group, a quiet group while the only worker is replaced
+	500050:  false, // a streams group runs
+	500079:  false, // the checkpoints topic was deleted just after a restart
+	600304:  false, // errors.tolerance=all has dropped records, which a coarse checkpoint hides
+	600375:  false, // with two addresses, the checkpoint connector has just lost its policy
+	600957:  false, // the checkpoints topic is gone, beside a warning of duplicates
+	600109:  false, // dropped records that a coarse checkpoint hides, and that may not be read
+	600200:  false, // the same
+	600381:  true,  // the same, and nothing shows two addresses that the connector tolerates errors
+	600204:  true,  // another producer's records lie below the first offset sync of a new offset-syncs topic, and no offset shows them
+	900198:  false, // with --group, dropped records that may not be read, and whose offset syncs are compacted
+	900438:  false, // with --group, a quiet group while the only worker is replaced
+	1100317: true,  // with two addresses and --group, a topic has just been dropped, and neither it nor the worker's topics may be read
 }
 
 func TestKnownFalseExitCodes0WithPast(t *testing.T) {

@@ -32,6 +32,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 37 * time.Second, isCured: true, exitCode: 3, has: "Wait for the next checkpoint", lacks: "destroys data"},
 		{rule: "records that errors.tolerance may have dropped are no exit code 0", scenario: flows.DrawWithPast(900121),
 			delay: 4 * time.Minute, exitCode: 3, has: `may have been dropped \(MM2D-123\)`},
+		{rule: "nor are those of which compaction has left no offset sync", scenario: flows.DrawWithPast(1100485),
+			delay: 29 * time.Second, group: "payouts", exitCode: 3, has: `may have been dropped \(MM2D-123\).*Fix Grant mm2doctor Read`},
 		{rule: "an offset that was copied by hand does not excuse offset sync", scenario: flows.Draw(800388),
 			delay: 3 * time.Minute, group: "sessions", exitCode: 3, has: `sync\.group\.offsets\.enabled = true`},
 		{rule: "compared records of one group do not withhold the fix of offset sync", scenario: flows.Draw(800166),

@@ -38,7 +38,7 @@ func findDroppedRecords(row flow.GroupPartition) check.Problem {
 		p.lost = finding.CountOf(dropped)
 	}
 	if len(holes) == 0 && p.lost == nil {
-		return nil
+		return findUnreadRange(row)
 	}
 	if p.lost != nil {
 		p.leftRecords, p.left = offsetbounds.LeftBehindAmong(row, dropped)
@@ -105,6 +105,8 @@ func compactionUnknownReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	return reason
 }
 
+const titleOfPossibleDrop = "Records in the middle of {topic} may have been dropped"
+
 type droppedRecords struct {
 	row     flow.GroupPartition
 	largest loss.Hole           // zero if only compared records show the loss
@@ -146,7 +148,7 @@ func (p droppedRecords) Finding() *finding.Finding {
 		}
 		return fd
 	}
-	fd.Severity, fd.Title = finding.Warning, "Records in the middle of {topic} may have been dropped"
+	fd.Severity, fd.Title = finding.Warning, titleOfPossibleDrop
 	if !row.SourceConnector().HasTransforms() { // nothing drops records on purpose
 		fd.Kind = finding.KindUnconfirmed
 	}
