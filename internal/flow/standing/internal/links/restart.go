@@ -57,12 +57,20 @@ func IsLeftToRest(row flow.GroupPartition) bool {
 		return false
 	}
 	if commitsOnlyLastRound(f) {
-		return !wasInLastRound(row)
+		return !wasInLastRound(row) || mayHaveSkippedRounds(row)
 	}
 	start, isStartKnown := f.LastCheckpointTaskStartTime()
 	isOfEarlierTask := isStartKnown && row.CheckpointTime() < start && start < lastCommitTime(f)
 	// An affected task would have written the checkpoint again, if it could translate the same offset.
 	return isOfEarlierTask && f.PossibleReleases().MayLoseSyncsAtRestart() && (isCheckpointForgotten(row) || offsetbounds.HasPassedCheckpoint(row))
+}
+
+// mayHaveSkippedRounds takes a release that commits only the checkpoints of its last round. A new offset sync leaves a group out
+// of the rounds until it has passed that, so the last group offset sync may have had nothing to commit for it.
+func mayHaveSkippedRounds(row flow.GroupPartition) bool {
+	syncs := row.SyncSummary().OrZero()
+	hasNewSync := syncs != nil && row.Flow.Model.WriteTime(syncs.Newest.Time) > UncommittedSince(row)
+	return hasNewSync && row.CheckpointTime() > lastCommitTime(row.Flow)
 }
 
 // hasJustReachedLoadedSync reports whether a new checkpoint may be the first that such a task holds. The wait for its commit began
