@@ -50,6 +50,8 @@ func judgeUncommittedCheckpoint(row flow.GroupPartition) Link {
 		return Link{State: Off}
 	case mayOnlyBeRestarting(f) && waitedMs > commitDeadlineMs(f): // the stop has a deadline of its own
 		return inDoubt("MirrorMaker 2 has shut down, and commits nothing until it is back")
+	case awaitsTask(row): // a task commits only for its own groups, and their discovery has a deadline of its own
+		return Link{State: Waiting, IsDelayed: true}
 	case hasStayedUncommitted(row) && !AwaitsFirstCommit(f):
 		return Link{State: Late}
 	case hasJustReachedLoadedSync(row):
