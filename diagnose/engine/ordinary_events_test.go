@@ -222,3 +222,23 @@ func TestConsumingExcusesAGroupOnlyIfItIsAboutToPassTheOffsetSync(t *testing.T) 
 		}
 	}
 }
+
+// Without the target's offsets, every lagging group may lack one.
+func TestOutageOfTheTargetAddsNoWarningAboutOffsetSyncs(t *testing.T) {
+	for _, c := range []struct {
+		why  *snapshot.UnknownReason
+		want finding.Severity
+	}{
+		{&snapshot.UnknownReason{Code: snapshot.ReasonUnreachable}, finding.Info},
+		{&snapshot.UnknownReason{Code: snapshot.ReasonDenied}, finding.Warning},
+		{nil, finding.Warning},
+	} {
+		s := livedIn(t, "slow-group-below-syncs", "slow-analytics")
+		target := &s.Clusters[slices.IndexFunc(s.Clusters, func(c snapshot.Cluster) bool { return c.Alias == s.Flows[0].Target })]
+		target.Groups = snapshot.UnknownFact[[]snapshot.Group](c.why)
+		r, _ := Run(s, Options{})
+		if fd := flows.FindingOf(r, "MM2D-206"); fd == nil || fd.Severity != c.want {
+			t.Errorf("%s: want %s, got %+v", c.why, c.want, fd)
+		}
+	}
+}

@@ -47,6 +47,11 @@ func (unknown *UnknownReason) IsRequestFailure() bool {
 	return unknown != nil && slices.Contains([]ReasonCode{ReasonDenied, ReasonTimeout, ReasonUnreachable, ReasonFailed}, unknown.Code)
 }
 
+// HasCode is false for a fact that is known, or was never requested.
+func (unknown *UnknownReason) HasCode(code ReasonCode) bool {
+	return unknown != nil && unknown.Code == code
+}
+
 // ConnectAPI is the UnknownReason.API of a request to a Connect worker.
 const ConnectAPI = "Connect REST"
 

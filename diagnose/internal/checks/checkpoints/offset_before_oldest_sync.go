@@ -152,7 +152,7 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group))
 	if target := row.TargetOffset(); target.Unknown() || target.Known() && row.Checkpoint().Unknown() {
 		fd.Severity = finding.Warning
-		if target.Unknown() && target.Reason().Code == snapshot.ReasonUnreachable { // every lagging group looks so during an outage
+		if target.Reason().HasCode(snapshot.ReasonUnreachable) { // every lagging group looks so during an outage
 			fd.Severity = finding.Info
 		}
 		fd.Cause += fmt.Sprintf(". It is unknown whether the group still has a usable older offset on %s", f.Target)

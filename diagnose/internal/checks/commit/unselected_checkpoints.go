@@ -38,7 +38,7 @@ func judgeUnselectedCheckpoints(f *flow.Flow) (found unselectedCheckpoints) {
 			return false
 		}
 		g := flow.LookupGroup(f.Src, c.Group)
-		isHidden := cmp.Or(g.Reason(), g.OrZero().Offsets.Reason()).IsRequestFailure() // also from a run without --group
+		isHidden := cmp.Or(g.Reason(), g.OrZero().Offsets.Reason()).HasCode(snapshot.ReasonDenied) // also from a run without --group
 		return !g.Absent() && g.OrZero().Offsets.Unknown() && !isHidden
 	})
 	return found
