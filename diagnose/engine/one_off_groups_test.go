@@ -45,6 +45,15 @@ func TestPendingOneOffGroupGetsALineForItsLike(t *testing.T) {
 	}
 }
 
+func TestNewJobIsNotOfferedAsAOneOff(t *testing.T) {
+	s := livedIn(t, "one-off-group")
+	editSourceGroup(s, "ci-smoke-38750e47", func(g *snapshot.Group) { g.ID = "ci-smoke-nightly" })
+	r, _ := Run(s, Options{})
+	if got := outcomeOfGroup(t, r, "ci-smoke-nightly"); got.Outcome != finding.OutcomePending || len(r.PendingOneOffGroups) > 0 {
+		t.Errorf("%s, with the lines %+v", got.Outcome, r.PendingOneOffGroups)
+	}
+}
+
 func TestScreenHasTheLineForAPendingOneOffGroup(t *testing.T) {
 	const advice = "If nobody will start ci-smoke-38750e47 again, put this in .mm2doctor.yaml: `ignore: [{group: \"ci-smoke-*\", reason: one-off}]`."
 	screenOf := func(s *snapshot.Snapshot, ignored ...string) string {

@@ -51,7 +51,7 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 		{rule: "no offset is advised for records that the target has deleted", scenario: flows.DrawWithPast(900093),
 			delay: 22 * time.Second, exitCode: 1, has: `^BROKEN a->b: b has deleted unconsumed records`, lacks: "MM2D-206"},
 		{rule: "a missing checkpoints topic explains every group's duplicates", scenario: flows.DrawWithPast(900052),
-			delay: 28 * time.Second, exitCode: 1, has: "MM2D-201", lacks: "MM2D-408"},
+			delay: 28 * time.Second, exitCode: 1, has: "MM2D-201", lacks: "MM2D-408|Records in doubt"},
 		{rule: "without the settings, the converters come before any other fix", scenario: flows.DrawWithPast(900139),
 			delay: 221 * time.Second, input: flows.TwoAddresses, exitCode: 1, has: "ByteArrayConverter, unless", lacks: "delete the checkpoints topic"},
 	} {
@@ -79,6 +79,30 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			got := diagnose(site, args)
 			if got.exitCode != c.exitCode || !shows(got.text, c.has) || c.lacks != "" && shows(got.text, c.lacks) {
 				t.Errorf("want exit code %d, %q and no %q:\n%s", c.exitCode, c.has, c.lacks, got.text)
+			}
+		})
+	}
+}
+
+func TestFollowingTheFixesOfDrawnEstates(t *testing.T) {
+	for _, c := range []struct {
+		rule       string
+		seed       uint64
+		has, lacks string
+	}{
+		{"a one-off is asked about without the release", 900001, "may need none", "MM2_VERSION"},
+		{"follow is not advised for an offset that it holds", 1100050, "It has the offset of the state file", "MM2D-408"},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			t.Parallel()
+			s := flows.DrawWithPast(c.seed)
+			begin, _ := healingStart(s, s.Outcome())
+			h, err := heal(s, begin, t.TempDir())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if screens := h.log.String(); !shows(screens, c.has+".*still harmed: nobody") || shows(screens, c.lacks) {
+				t.Errorf("want %q, no %q, and no harm at the end:\n%s", c.has, c.lacks, screens)
 			}
 		})
 	}
