@@ -30,7 +30,9 @@ type ClusterPair struct {
 	SourceServers, TargetServers []string // as the user gave them
 	// FindsConnectWorker also looks for the flow's connectors in the topics of the Kafka Connect clusters on both sides.
 	FindsConnectWorker bool
-	Now                time.Time
+	// KeepsSeveralFlows returns all flows that are seen to read the source. Otherwise several flows are a problem.
+	KeepsSeveralFlows bool
+	Now               time.Time
 }
 
 type DiscoveryResult struct {
@@ -125,7 +127,7 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 		for _, a := range unconfirmedSourceAliases(src, dst, candidates) {
 			unconfirmed = append(unconfirmed, flowFrom(a))
 		}
-		out.chooseFlows(unconfirmed, func(f snapshot.Flow) bool { return writesSyncsOnSource(ctx, p, src, f) })
+		out.chooseFlows(unconfirmed, func(f snapshot.Flow) bool { return p.KeepsSeveralFlows && writesSyncsOnSource(ctx, p, src, f) })
 	}
 	out.resolveAliases()
 	if topic := unstartedWorkerTopic(dst, p.SourceAlias); topic != "" && len(out.Flows)+len(out.Problems) == 0 {

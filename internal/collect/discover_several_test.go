@@ -19,14 +19,17 @@ func TestSeveralFlowsBetweenTwoAddresses(t *testing.T) {
 		targetOfC, replicaOfC string
 		ageOfSyncs            time.Duration // of c's own offset-syncs topic on the source; 0 if there is none
 		want                  string
+		takesOneFlow          bool
 	}{
-		"both are live":                   {"d", "c.orders", time.Minute, "a->b c->d"},
-		"one is retired":                  {"d", "c.orders", time.Hour, asks},
-		"one is from another cluster":     {"d", "c.orders", 0, asks},
-		"they share the offset syncs":     {"b", "c.orders", 0, asks},
-		"one keeps the topic names":       {"d", "orders", time.Minute, "a->b c->d"},
-		"a retired one that keeps names":  {"d", "orders", time.Hour, "a->b"},
-		"another region that keeps names": {"b", "orders", 0, "a->b"},
+		"both are live":                    {"d", "c.orders", time.Minute, "a->b c->d", false},
+		"both are live, for compare":       {"d", "c.orders", time.Minute, asks, true},
+		"one keeps the names, for compare": {"d", "orders", time.Minute, "a->b", true},
+		"one is retired":                   {"d", "c.orders", time.Hour, asks, false},
+		"one is from another cluster":      {"d", "c.orders", 0, asks, false},
+		"they share the offset syncs":      {"b", "c.orders", 0, asks, false},
+		"one keeps the topic names":        {"d", "orders", time.Minute, "a->b c->d", false},
+		"a retired one that keeps names":   {"d", "orders", time.Hour, "a->b", false},
+		"another region that keeps names":  {"b", "orders", 0, "a->b", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fakekafka.Bubble(t, func(t *testing.T) {
@@ -45,6 +48,7 @@ func TestSeveralFlowsBetweenTwoAddresses(t *testing.T) {
 				dst.topic("heartbeats", 1, heartbeatRecord(t, "a", "b"), heartbeatRecord(t, "c", tt.targetOfC))
 
 				pair := ClusterPair{Source: src.open("", "", nil).Client, Target: dst.open("", "", nil).Client, Now: time.Now()}
+				pair.KeepsSeveralFlows = !tt.takesOneFlow
 				found, err := DiscoverFlows(t.Context(), pair)
 				if err != nil {
 					t.Fatal(err)

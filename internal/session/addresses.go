@@ -55,6 +55,7 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	pair := collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta, InternalTopics: s.Request.InternalTopics}
 	pair.SourceServers, pair.TargetServers, pair.Now = src.Bootstrap, dst.Bootstrap, o.Now()
 	pair.FindsConnectWorker = o.ReadsConnectTopics && len(o.ConnectURL) == 0
+	pair.KeepsSeveralFlows = o.KeepsSeveralFlows
 	var hasSource bool
 	if !o.IsSourceLost || !findOnTarget() { // a silent source would hold up a failover
 		err := src.Client.Connect(reading)

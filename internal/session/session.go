@@ -55,6 +55,9 @@ type Config struct {
 	// ReadsConnectTopics looks for the topics of a Connect worker. With only addresses, they show the connectors; beside
 	// ConnectURL, they date the tasks. A diagnosis needs that, and a command that sets offsets should not wait for it.
 	ReadsConnectTopics bool
+	// KeepsSeveralFlows takes every live flow between two addresses. A command that works on one pair of logs leaves it off, and
+	// then treats the addresses as any two clusters.
+	KeepsSeveralFlows bool
 
 	ReadLimit wire.RateLimit // for each cluster
 	Pacers    *wire.Pacers   // shared by the sessions of a process; if nil, ReadLimit does not apply

@@ -39,7 +39,7 @@ type captureOptions struct {
 
 func New(s *term.Streams) *cobra.Command {
 	o := &captureOptions{Options: diagnosing.Options{CommonOptions: cli.NewCommonOptions(s), FailOn: "error"}}
-	o.AllowPasted, o.ReadsConnectTopics = true, true
+	o.AllowPasted, o.ReadsConnectTopics, o.KeepsSeveralFlows = true, true, true
 	c := &cobra.Command{
 		Use:   "capture SNAPSHOT [CONFIG...]",
 		Short: "Save a snapshot of everything diagnose would read, without secrets",

@@ -24,7 +24,7 @@ var formats = append(slices.Clone(diagnosing.Formats), diagnosing.ScriptFormat)
 // New returns the command diagnose. If run is not nil, it is called with the parsed flags in place of Run.
 func New(s *term.Streams, run func(context.Context, *diagnosing.Options) error) *cobra.Command {
 	o := &diagnosing.Options{CommonOptions: cli.NewCommonOptions(s)}
-	o.AllowPasted, o.ReadsConnectTopics = true, true
+	o.AllowPasted, o.ReadsConnectTopics, o.KeepsSeveralFlows = true, true, true
 	if run == nil {
 		run = Run
 	}

@@ -110,7 +110,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		return err
 	}
 	defer unlock()
-	o.KnownStateFile, o.ReadsConnectTopics = o.State, true
+	o.KnownStateFile, o.ReadsConnectTopics, o.KeepsSeveralFlows = o.State, true, true
 	o.Quiet = true // progress lines would come between the lines of the log
 	cli.IgnoreClosedPipe()
 	log := &watch.Log{
