@@ -15,7 +15,7 @@ type totals struct {
 // bestTotals are the best that the product has reached, by the number of estates from seed 1 on. Raise them when it does better.
 var bestTotals = map[uint64]totals{
 	24:  {right: 440, rightOrDeciding: 444, healed: 19, falseExit0: 0, falseAlarm: 0, newSkips: 0},
-	200: {right: 3302, rightOrDeciding: 3310, healed: 146, falseExit0: 0, falseAlarm: 2, newSkips: 1},
+	200: {right: 3319, rightOrDeciding: 3327, healed: 146, falseExit0: 0, falseAlarm: 2, newSkips: 1},
 }
 
 // bestTotalsWithPast are those of the second mix.
