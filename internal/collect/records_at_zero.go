@@ -19,7 +19,7 @@ type recordAtZero struct {
 
 // compareAtZero looks up the records at offset 0 of the target. It returns the timestamps that tell something. If the target has
 // fewer offsets than the source, the same record shows that they are missing in the middle. If it has enough only because of older
-// records, those may be of an earlier topic.
+// records, or most of its records are older, those may be of an earlier topic.
 func (c *collector) compareAtZero(ctx context.Context, f *snapshot.Flow, onSource []recordAtZero) (telling []snapshot.FirstRecordTimes) {
 	dst, policy := c.byAlias[f.Target], f.ReplicationPolicy(mm2.Version{})
 	targetTopic := func(r recordAtZero) string { return policy.TargetTopicName(f.Source, r.Topic) }
@@ -35,7 +35,7 @@ func (c *collector) compareAtZero(ctx context.Context, f *snapshot.Flow, onSourc
 	queries := lists.Map(onSource, func(r recordAtZero) wire.ListOffsetsQuery { return firstRecordQuery(targetTopic(r), r.Partition) })
 	var ofFirstAsNew []wire.ListOffsetsQuery
 	var older []int // indexes into telling
-	var surpluses []int64
+	var oldestSyncs []snapshot.Sync
 	for i, first := range dst.Client.ListOffsets(ctx, queries) {
 		source := onSource[i]
 		times := snapshot.FirstRecordTimes{Topic: source.Topic, Partition: source.Partition, OnSource: source.Timestamp, OnTarget: first.Timestamp}
@@ -43,18 +43,20 @@ func (c *collector) compareAtZero(ctx context.Context, f *snapshot.Flow, onSourc
 		case first.Err != nil || first.Offset != 0 || first.Timestamp <= 0:
 		case hasFewer && times.OnTarget == times.OnSource:
 			telling = append(telling, times)
-		case !hasFewer && times.OnTarget < times.OnSource:
+		case times.OnTarget < times.OnSource:
 			queries[i].Timestamp = times.OnSource
 			ofFirstAsNew, older, telling = append(ofFirstAsNew, queries[i]), append(older, len(telling)), append(telling, times)
-			surpluses = append(surpluses, source.oldestSync.Downstream-source.oldestSync.Upstream)
+			oldestSyncs = append(oldestSyncs, source.oldestSync)
 		}
 	}
 	if len(older) == 0 {
 		return telling
 	}
 	for n, asNew := range dst.Client.ListOffsets(ctx, ofFirstAsNew) {
-		if asNew.Err == nil && asNew.Offset > surpluses[n] {
-			telling[older[n]].FirstAsNew = asNew.Offset
+		times, surplus := telling[older[n]], oldestSyncs[n].Downstream-oldestSyncs[n].Upstream
+		times.FirstAsNew = asNew.Offset
+		if asNew.Err == nil && asNew.Offset > surplus && (surplus >= 0 || times.AreMostOlder(oldestSyncs[n].Downstream)) {
+			telling[older[n]] = times
 		}
 	}
 	return slices.DeleteFunc(telling, func(t snapshot.FirstRecordTimes) bool { return t.OnTarget < t.OnSource && t.FirstAsNew <= 0 })

@@ -6,6 +6,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -111,18 +113,26 @@ func (row GroupPartition) CountOlderOnTarget() int64 {
 	return first.FirstAsNew
 }
 
-// findLateStartAtZero needs no offset sync of the old topic, which compaction removes. If both logs have as many offsets below the
-// oldest sync, and the target's first records are older than the source's first, then those stand in the place of as many others.
+// findLateStartAtZero needs no offset sync of the old topic, which compaction removes. If the target's first records are older than
+// the source's first, and too few offsets are left for the replicas below the oldest sync, then those stand in the place of others.
 func findLateStartAtZero(row GroupPartition) *LateStart {
 	first, syncs := row.findIfOlderOnTarget(row.Flow.RecordsAtZero), row.SyncSummary().OrZero()
-	if first == nil {
+	if first == nil || syncs.MayHaveRewoundBelow(first.FirstAsNew) {
 		return nil
 	}
-	if syncs.MayHaveRewoundBelow(first.FirstAsNew) || syncs.Oldest.Upstream != syncs.Oldest.Downstream {
+	oldest := proof.OffsetPair{Source: syncs.Oldest.Upstream, Target: syncs.Oldest.Downstream}
+	if oldest.Source == oldest.Target {
+		start := min(first.FirstAsNew, oldest.Source)
+		return &LateStart{FirstRecordTimes: *first, MinStart: start, MaxStart: start}
+	}
+	// Duplicates of a crash, or records that retention had deleted when replication began, make the offsets differ. A few older
+	// records prove little then: they may have event times, or be another producer's.
+	lacking := loss.Between(proof.OffsetPair{Target: min(first.FirstAsNew, oldest.Target)}, oldest)
+	keepsEveryRecord := row.IsSourceCompacted() == tristate.No
+	if !keepsEveryRecord || !first.AreMostOlder(oldest.Target) || !lacking.ExceedsMarkers() {
 		return nil
 	}
-	start := min(first.FirstAsNew, syncs.Oldest.Upstream)
-	return &LateStart{FirstRecordTimes: *first, MinStart: start, MaxStart: start}
+	return &LateStart{FirstRecordTimes: *first, MinStart: lacking.Size(), MaxStart: oldest.Source}
 }
 
 func findLateStart(row GroupPartition) *LateStart {

@@ -160,6 +160,9 @@ type FirstRecordTimes struct {
 	FirstAsNew int64 `json:"firstAsNew,omitempty"`
 }
 
+// AreMostOlder reports whether most of the target's records below an offset are older than the source's first.
+func (t FirstRecordTimes) AreMostOlder(targetOffset int64) bool { return 2*t.FirstAsNew > targetOffset }
+
 // IsFirstAfter reports whether the source's first record is newer than all that was replicated before a rewind, and the rewind
 // has not passed over it. rewind may be nil.
 func (t FirstRecordTimes) IsFirstAfter(rewind *OffsetSyncRewind) bool {

@@ -54,6 +54,10 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 28 * time.Second, exitCode: 1, has: "MM2D-201", lacks: "MM2D-408|Records in doubt"},
 		{rule: "without the settings, the converters come before any other fix", scenario: flows.DrawWithPast(900139),
 			delay: 221 * time.Second, input: flows.TwoAddresses, exitCode: 1, has: "ByteArrayConverter, unless", lacks: "delete the checkpoints topic"},
+		{rule: "a crash does not hide that the source topic was recreated", scenario: flows.DrawWithPast(1100481),
+			delay: 253 * time.Second, exitCode: 1, has: `orders was recreated`, lacks: "MM2D-404"},
+		{rule: "nor does a target that has fewer offsets", scenario: flows.DrawWithPast(1100206),
+			delay: 41 * time.Second, exitCode: 1, has: `was recreated, and its first records`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
