@@ -58,6 +58,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 253 * time.Second, exitCode: 1, has: `orders was recreated`, lacks: "MM2D-404"},
 		{rule: "nor does a target that has fewer offsets", scenario: flows.DrawWithPast(1100206),
 			delay: 41 * time.Second, exitCode: 1, has: `was recreated, and its first records`},
+		{rule: "a stopped group is to consume a recreated topic before anything is deleted", scenario: flows.DrawWithPast(1100124),
+			delay: 31 * time.Second, exitCode: 1, has: `Fix Let the group consume`, lacks: "destroys data"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -2,7 +2,6 @@ package replication
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -74,7 +73,12 @@ func (p recreatedSource) Finding() *finding.Finding {
 			row.Topic, row.Part, f.Source, finding.FormatAge(r.OnSource-r.OnTarget), f.Target),
 		Consequence: "After a failover, consumers get records of the old topic instead of the first records of the new one.",
 	}
-	if !p.isProved {
+	switch {
+	case p.isProved:
+	case r.MinStart > 0: // only the size of the gap is in doubt
+		fd.Title, fd.Severity, fd.Kind = "The {topic} {was|were} recreated, and the target may lack unconsumed records", finding.Warning, "maybe recreated"
+		fd.Consequence = "After a failover, consumers may miss some of the first records of the new topic."
+	default:
 		fd.Title, fd.Severity, fd.Kind = "The {topic} {seems|seem} to have been recreated", finding.Warning, "maybe recreated"
 		fd.Cause = fmt.Sprintf("the first record of %s-%d on %s is %s newer than the first record on %s. Either MirrorMaker 2 resumed at "+
 			"the offset that it had stored for an earlier topic of that name, or a producer has dated that record ahead",
@@ -99,17 +103,10 @@ func (p recreatedSource) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.row.Group == "" {
 		return []repair.Fix{replicateAgain}
 	}
-	// A group that is running passes the gap by itself, whereas replicating again costs all other groups their offset syncs.
+	// A group passes the gap by consuming, whereas replicating again deletes data and costs all other groups their offset syncs.
 	consume := consumeBeforeMovingFix(m.Flow)
-	staysInGap := func(row flow.GroupPartition) bool {
-		missing, _ := row.MissingAfterRecreation()
-		return !row.IsRunningOnSource() && (missing != nil || !p.isProved)
-	}
-	if !slices.ContainsFunc(m.GroupPartitions(), staysInGap) {
-		consume[0].Text += " They reach " + m.Flow.Target + " only if you replicate the topic again."
-		consume[0].WaitMs = repair.NextCommitWaitMs(m.Flow)
-		replicateAgain.Text = "Do the following only if " + m.Flow.Target + " needs these records. " + replicateAgain.Text
-		return append(consume, replicateAgain)
-	}
-	return append([]repair.Fix{replicateAgain}, consume...)
+	consume[0].Text += " They reach " + m.Flow.Target + " only if you replicate the topic again."
+	consume[0].WaitMs = repair.NextCommitWaitMs(m.Flow)
+	replicateAgain.Text = "Do the following only if " + m.Flow.Target + " needs these records. " + replicateAgain.Text
+	return append(consume, replicateAgain)
 }
