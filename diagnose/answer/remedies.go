@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
@@ -21,7 +22,7 @@ const maxRemedies = 3
 
 // Remedies returns the fixes to carry out now, in their order, and the causes that are left for the next diagnosis.
 func (a *Answer) Remedies(r *finding.Report) (now []Remedy, later []*finding.Finding) {
-	for _, next := range withRepeatsLast(a.withQuestionsLast(a.allRemedies(r))) {
+	for _, next := range a.withMistakesFirst(withRepeatsLast(a.allRemedies(r))) {
 		if len(now) == maxRemedies || next.Fix == nil && next.Causes[0] != a.Lead || slices.ContainsFunc(now, next.mustWaitFor) {
 			later = append(later, next.Causes...)
 		} else {
@@ -64,7 +65,7 @@ func (a *Answer) allRemedies(r *finding.Report) (all []Remedy) {
 		if fixes := ApplicableFixes(r, f); len(fixes) > 0 {
 			own.Fix = fixes[0]
 		}
-		if i := slices.IndexFunc(all, own.hasSameFix); i >= 0 {
+		if i := slices.IndexFunc(all, own.isDoneBy); i >= 0 {
 			all[i].Causes = append(all[i].Causes, f)
 		} else {
 			all = append(all, own)
@@ -78,23 +79,49 @@ func asksSameQuestion(f, g *finding.Finding) bool {
 	return f.Code == codes.GroupHomeUnknown && g.Code == f.Code && slices.Equal(groupsOf(f), groupsOf(g))
 }
 
-func (x Remedy) hasSameFix(other Remedy) bool {
-	return x.Fix != nil && other.Fix != nil && x.Fix.IsSameAs(other.Fix)
+// isDoneBy reports whether an earlier remedy has the same fix, or starts the service that is all of this one.
+func (x Remedy) isDoneBy(earlier Remedy) bool {
+	if x.Fix == nil || earlier.Fix == nil {
+		return false
+	}
+	isNew := func(step finding.FixStep) bool {
+		return !slices.ContainsFunc(earlier.Fix.Steps, func(done finding.FixStep) bool {
+			return done.Command == step.Command && (step.IsService || done.Text == step.Text)
+		})
+	}
+	startsService := slices.ContainsFunc(x.Fix.Steps, func(step finding.FixStep) bool { return step.IsService })
+	return x.Fix.IsSameAs(earlier.Fix) || startsService && !slices.ContainsFunc(x.Fix.Steps, isNew)
 }
 
-// withQuestionsLast keeps the question whether a group needs a failover from crowding out the fix of a fault.
-func (a *Answer) withQuestionsLast(all []Remedy) []Remedy {
-	var faults, rest []Remedy
+// withMistakesFirst keeps the question whether a group needs a failover from crowding out the fix of a fault. So it does with what
+// MirrorMaker 2 cannot translate, which may also be different once the fault is mended.
+func (a *Answer) withMistakesFirst(all []Remedy) []Remedy {
+	var mistakes, questions, limits []Remedy
 	for _, x := range all {
-		f, row := x.Causes[0], a.RowOf(x.Causes[0])
-		asksIfNeeded := f.Kind == finding.KindQuestion && row != nil && (row.Effect == NoOffset || row.Effect == NotSynced)
-		if f != a.Lead && (asksIfNeeded || f.IsBackground) {
-			rest = append(rest, x)
-		} else {
-			faults = append(faults, x)
+		switch f := x.Causes[0]; {
+		case f == a.Lead:
+			mistakes = append(mistakes, x)
+		case a.isLimitOfTranslation(f):
+			limits = append(limits, x)
+		case a.asksIfNeeded(f) || f.IsBackground:
+			questions = append(questions, x)
+		default:
+			mistakes = append(mistakes, x)
 		}
 	}
-	return append(faults, rest...)
+	return slices.Concat(mistakes, questions, limits)
+}
+
+func (a *Answer) asksIfNeeded(f *finding.Finding) bool {
+	row := a.RowOf(f)
+	return f.Kind == finding.KindQuestion && row != nil && (row.Effect == NoOffset || row.Effect == NotSynced)
+}
+
+// isLimitOfTranslation reports whether groups only lack an offset sync near their offsets, as they may in a flow without any fault.
+func (a *Answer) isLimitOfTranslation(f *finding.Finding) bool {
+	row := a.RowOf(f)
+	lacksOffsetSync := f.Code == codes.OffsetBeforeOldestSync || f.Code == codes.TooManyDuplicates || f.Slug == slugs.SourceReadAgain
+	return lacksOffsetSync && (row == nil || row.Harm != LosesRecords)
 }
 
 // withRepeatsLast keeps one mistake, which has a finding for each of its groups or topics, from crowding out the others.

@@ -117,6 +117,9 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	if cause != nil && cause.Code == codes.GroupActiveOnTarget && !g.Moved || isAwayFromHome {
 		row.countReadOnTarget()
 	}
+	if mayNeedNoOffset := cause != nil && cause.Code == codes.OffsetBeforeOldestSync && cause.Kind == finding.KindQuestion; mayNeedNoOffset {
+		row.Harm = IsUndecided
+	}
 	row.isAtRisk = isAtRisk(g, cause)
 	row.isStoppedByFinding = g.IsStopped && cause != nil && isOfWholeFlow(cause)
 	if isStopped || row.isStoppedByFinding {

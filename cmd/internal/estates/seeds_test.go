@@ -60,6 +60,10 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 41 * time.Second, exitCode: 1, has: `was recreated, and its first records`},
 		{rule: "a stopped group is to consume a recreated topic before anything is deleted", scenario: flows.DrawWithPast(1100124),
 			delay: 31 * time.Second, exitCode: 1, has: `Fix Let the group consume`, lacks: "destroys data"},
+		{rule: "a one-off neither leads nor crowds out the fix of a fault", scenario: flows.DrawWithPast(1100083),
+			delay: 65 * time.Second, exitCode: 3, has: `Cause MM2D-308 \(sessions\)`, lacks: "^DEGRADED a->b: group debug-tail"},
+		{rule: "follow is started once", scenario: flows.DrawWithPast(1100146),
+			delay: 4 * time.Minute, exitCode: 1, has: `run mm2doctor follow as a service`, lacks: "run this as a service"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
