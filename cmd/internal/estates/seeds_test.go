@@ -64,6 +64,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 65 * time.Second, exitCode: 3, has: `Cause MM2D-308 \(sessions\)`, lacks: "^DEGRADED a->b: group debug-tail"},
 		{rule: "follow is started once", scenario: flows.DrawWithPast(1100146),
 			delay: 4 * time.Minute, exitCode: 1, has: `run mm2doctor follow as a service`, lacks: "run this as a service"},
+		{rule: "a running share group that the filter leaves out has a row", scenario: flows.DrawWithPast(1100155),
+			delay: 40 * time.Second, exitCode: 1, has: `- order-workers offsets not synced running`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

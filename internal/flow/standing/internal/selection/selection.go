@@ -130,7 +130,9 @@ func selectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 }
 
 func runsOnReplicatedTopic(f *flow.Flow, group string) bool {
-	return f.Src.GroupHasMembers(group) && f.ConsumesSourceTopic(group, f.IsReplicatedTopic)
+	isReplicated := func(p snapshot.SharePosition) bool { return f.IsReplicatedTopic(p.Topic) }
+	sharesReplicatedTopic := slices.ContainsFunc(flow.LookupGroup(f.Src, group).OrZero().SharePositions.OrZero(), isReplicated)
+	return f.Src.GroupHasMembers(group) && (f.ConsumesSourceTopic(group, f.IsReplicatedTopic) || sharesReplicatedTopic)
 }
 
 // ignoredGroups returns the operator's reason for each group that is left out of the verdict.
