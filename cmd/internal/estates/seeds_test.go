@@ -66,6 +66,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 4 * time.Minute, exitCode: 1, has: `run mm2doctor follow as a service`, lacks: "run this as a service"},
 		{rule: "a running share group that the filter leaves out has a row", scenario: flows.DrawWithPast(1100155),
 			delay: 40 * time.Second, exitCode: 1, has: `- order-workers offsets not synced running`},
+		{rule: "a quota is named although the connector's name is unknown", scenario: flows.DrawWithPast(1100049),
+			delay: 200 * time.Second, input: flows.TwoAddresses, exitCode: 3, has: `Go on only if that client ID.*connector-producer-mm2-source-0`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

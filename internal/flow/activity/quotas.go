@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -64,11 +65,19 @@ func quotasOfTask(f *flow.Flow, class string, fetchesFrom *flow.Cluster) (quotas
 	// Unless they are configured, the client IDs of a task contain the connector's name and the task's number. The
 	// consumer's does so since 3.5 (KAFKA-14838).
 	task := f.ConnectorName(class) + "-"
+	if class == flow.SourceConnectorClass && !IsSourceConnectorNameKnown(f) {
+		task = ""
+	}
 	add(fetchesFrom, "consumer_byte_rate", "|"+task,
 		func(q snapshot.ClientQuota) int64 { return q.ConsumerByteRate })
 	add(f.Dst, "producer_byte_rate", "connector-producer-"+task,
 		func(q snapshot.ClientQuota) int64 { return q.ProducerByteRate })
 	return quotas
+}
+
+// IsSourceConnectorNameKnown is false if no settings of the flow were read. The quota of any connector's task may then be its own.
+func IsSourceConnectorNameKnown(f *flow.Flow) bool {
+	return f.SourceConnector != "" || f.Mode == mm2.ModeDedicated || !f.Settings().IsUnknown()
 }
 
 // precedence ranks the quotas that match a client as the broker does (KIP-55): by user, then by client ID, and for

@@ -3,6 +3,7 @@ package replication
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -53,6 +54,10 @@ func raiseQuotasFix(f *flow.Flow) []repair.Fix {
 		return nil
 	}
 	text := "Raise the quota or remove it; MirrorMaker 2 needs no restart. If a KafkaUser sets it, change spec.quotas there instead."
+	isOfOneClient := func(q activity.ReplicationQuota) bool { return q.Entity.ClientID != "" }
+	if !activity.IsSourceConnectorNameKnown(f) && slices.ContainsFunc(activity.ExhaustedQuotas(f), isOfOneClient) {
+		text = "Go on only if that client ID has the name of MirrorMaker 2's source connector. " + text
+	}
 	// A broker first lets a throttled client sit out its delay, and the backlog remains to be replicated.
 	return repair.KafkaFix(text, 2*activity.ReplicationDeadlines(f).FaultMs, steps...)
 }
