@@ -68,6 +68,12 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 40 * time.Second, exitCode: 1, has: `- order-workers offsets not synced running`},
 		{rule: "a quota is named although the connector's name is unknown", scenario: flows.DrawWithPast(1100049),
 			delay: 200 * time.Second, input: flows.TwoAddresses, exitCode: 3, has: `Go on only if that client ID.*connector-producer-mm2-source-0`},
+		{rule: "two connectors that wrote to one log are not two setups", scenario: flows.DrawWithPast(1100217),
+			delay: 47 * time.Second, isCured: true, exitCode: 0, has: `^(HEALTHY|DEGRADED)`, lacks: "MM2D-117|destroys data"},
+		{rule: "every reader of a topic gets the records of two connectors", scenario: flows.DrawWithPast(1100217),
+			delay: 47 * time.Second, exitCode: 0, has: `MM2D-409\).* WARN [a-z, ]*payouts`, lacks: "MM2D-106"},
+		{rule: "a short retention is one cause", scenario: flows.DrawWithPast(1100038),
+			delay: 22 * time.Second, exitCode: 1, has: `retention.ms=604800000`, lacks: "--reset-offsets"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

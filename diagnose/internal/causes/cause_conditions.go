@@ -72,7 +72,7 @@ func mayGetSyncOnceReplicating(cause, effect *candidate) bool {
 // hasTwoSyncWriters reports whether the partition's offset syncs rewind so often that two connectors must be writing them.
 func hasTwoSyncWriters(row flow.GroupPartition) bool {
 	ps, st := row.SyncSummary().Get()
-	return st == snapshot.Known && ps.DownstreamRewinds >= syncs.MinRewindsIndicatingTwoWriters
+	return st == snapshot.Known && syncs.HaveTwoTargets(ps)
 }
 
 func wereSyncsDeleted(cause, _ *candidate) bool {
@@ -259,3 +259,21 @@ func isMoveOfGroupDisputed(cause, effect *candidate) bool {
 
 // needsOnlyNewerOffset is false if the target has deleted records that the group needs. No working MirrorMaker 2 brings them back.
 func needsOnlyNewerOffset(row flow.GroupPartition) bool { return !outcome.Predict(row).LacksRecords() }
+
+// endsWithRetention reports whether the cause's fix lengthens the target topic's retention, and the effect's group goes on consuming.
+// MirrorMaker 2 then moves its offset past the log start offset, whereas a reset would only last until the next deletion.
+func endsWithRetention(cause, effect *candidate) bool {
+	row := effect.subject.Row
+	if !row.IsSet() || !row.IsRunningOnSource() || cause.finding.Slug == slugs.TargetAcceptsLess {
+		return false
+	}
+	return len(clues.CompareTopic(row.Flow, row.Topic).DifferencesWith(clues.DeletesSooner)) > 0
+}
+
+func isOfSameGroupOrEndsWithRetention(cause, effect *candidate) bool {
+	return cause.finding.Subject.Group == effect.finding.Subject.Group || endsWithRetention(cause, effect)
+}
+
+func hasOverlappingConnectors(row flow.GroupPartition) bool {
+	return row.Flow.HasSeveralConnectors() && len(row.Flow.SourceConnectorsOf(row.Topic)) > 1 && !row.Flow.HasTransforms()
+}

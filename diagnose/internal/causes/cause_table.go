@@ -52,6 +52,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 	},
 	codes.OffsetSyncRewound: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
+		{codes.RecordsArriveTwice, whenPartition(hasOverlappingConnectors)},
 	},
 	codes.OffsetSyncsTwice: {
 		{codes.OffsetSyncsWrongAlias, nil},
@@ -200,7 +201,8 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 		{codes.MoveDisputed, isMoveOfGroupDisputed},
 	},
 	codes.TargetOffsetOutOfRange: {
-		{codes.TargetRetentionShorter, nil},
+		{codes.TargetRetentionShorter, isOfSameGroupOrEndsWithRetention},
+		{codes.TargetKeepsLess, endsWithRetention},
 		{codes.SourceConnectorNotWorking, whenPartition(needsOnlyNewerOffset)},
 		{codes.OffsetBeforeOldestSync, nil},
 		{codes.CheckpointConnectorNotWorking, whenPartition(needsOnlyNewerOffset)},

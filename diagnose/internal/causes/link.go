@@ -124,16 +124,20 @@ func (c *candidate) mayExplain(effect *candidate) bool {
 
 // narrowerCauses returns findings on one group or topic that can be the cause of wider ones. A single negative committed offset
 // aborts group offset sync for all groups (KAFKA-15607), and a single denied topic ends the task that replicates the others too.
+// The retention that has cost one group records applies to all groups of its topic.
 func narrowerCauses(rule causeRule, effect *candidate, i candidateIndex) (out []*candidate) {
 	mayAbortSync := rule.Cause == codes.TargetOffsetNegative && rule.Effect == codes.TargetBehindCheckpoint
 	mayEndTask := rule.Cause == codes.ACLMissing && rule.Effect == codes.SourceConnectorNotWorking
-	if !mayAbortSync && !mayEndTask {
+	mayShareRetention := rule.Cause == codes.TargetRetentionShorter && rule.Effect == codes.TargetOffsetOutOfRange
+	if !mayAbortSync && !mayEndTask && !mayShareRetention {
 		return nil
 	}
 	for _, c := range i.byCode[rule.Cause] {
 		switch {
 		case c.subject.Flow != effect.subject.Flow:
 		case mayAbortSync && len(c.finding.Bugs) > 0:
+			return []*candidate{c}
+		case mayShareRetention && c.finding.Subject.Topic == effect.finding.Subject.Topic:
 			return []*candidate{c}
 		case mayEndTask && c.finding.Subject.Topic != "" && c.finding.Subject.Group == "":
 			out = append(out, c)

@@ -75,8 +75,8 @@ func (p *Problems) causeOf(row flow.GroupPartition, a outcome.Assessment, findin
 	key := check.KeyOfRow(row)
 	cause := ownCause(row, a, findings.own[key])
 	isOnlyInfo := cause != nil && cause.finding.Severity == finding.Info && cause.acceptReason == ""
-	waitsForRecords := outcome.AreRecordsFailing(row) && outcome.LeftoverOf(row) == outcome.NoLeftover
-	if (cause == nil || isOnlyInfo) && (a.Status != finding.PartitionOK || waitsForRecords) {
+	areRecordsAmiss := (outcome.AreRecordsFailing(row) || hasOverlappingConnectors(row)) && outcome.LeftoverOf(row) == outcome.NoLeftover
+	if (cause == nil || isOnlyInfo) && (a.Status != finding.PartitionOK || areRecordsAmiss) {
 		if wider := p.breakageOnPath(row, a, check.Covering(findings.wide, key)); cause == nil || wider != nil && wider.finding.Severity > finding.Info {
 			cause = wider
 		}

@@ -23,9 +23,13 @@ var shared = check.Check{
 	RequiredForVerdict: true,
 }.OnFlow(findSharedTopic)
 
-// MinRewindsIndicatingTwoWriters is how often a partition's downstream offset must go backwards in the offset syncs to
-// indicate that two deployments share the topic. Recreating a topic has the same effect, but rarely that often.
-const MinRewindsIndicatingTwoWriters = 3
+// HaveTwoTargets reports whether a partition's offset syncs alternate between the logs of two deployments that share the topic.
+// Recreating a topic also makes the downstream offset go backwards, but rarely that often. So does the race of two connectors that
+// write to one log, but only in a few of their rewinds: with two logs, it does in at least every second one.
+func HaveTwoTargets(p *snapshot.PartitionSyncs) bool {
+	const leastRewinds, mostRewindsForEach = 3, 4
+	return p.DownstreamRewinds >= leastRewinds && p.Rewinds <= mostRewindsForEach*p.DownstreamRewinds
+}
 
 // sharedTopic is an offset-syncs topic that two deployments write to, because they use the same target alias.
 type sharedTopic struct {
@@ -35,7 +39,7 @@ type sharedTopic struct {
 
 func findSharedTopic(f *flow.Flow) check.Problem {
 	rewound := lists.Filter(f.Syncs.OrZero().Partitions, func(p snapshot.PartitionSyncs) bool {
-		return p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters && !isWrittenBySeveralConnectors(f, p.Topic) && !isHistory(f, p)
+		return HaveTwoTargets(&p) && !isWrittenBySeveralConnectors(f, p.Topic) && !isHistory(f, p)
 	})
 	if rewound == nil {
 		return nil
@@ -89,7 +93,7 @@ func (s sharedTopic) Finding() *finding.Finding {
 	fd.AddEvidence("partitions", len(names))
 	fd.AddEvidence("steps back of S.down", rewinds)
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
-	if r := worst.LastRewind; r != nil {
+	if r := worst.LastRewind; r != nil && r.After.Downstream <= r.Before.Downstream {
 		fd.Cause += fmt.Sprintf(". Most recently, it fell from %d (source offset %d) to %d (source offset %d)",
 			r.Before.Downstream, r.Before.Upstream, r.After.Downstream, r.After.Upstream)
 		fd.AddEvidence("last step back", flow.FormatOffsetSync(r.Before)+", then "+flow.FormatOffsetSync(r.After))
