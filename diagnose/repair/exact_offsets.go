@@ -40,7 +40,8 @@ func RewindAfterStopSteps(f *flow.Flow, rows []flow.GroupPartition) []Step {
 
 func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) []Step {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool {
-		isTranslated := row.KnownToPassCheckpointFilters() || standing.PairOf(f).IsTwoWay && f.IsReplicatedFromTarget(row.Topic)
+		passesFilters := row.PassesCheckpointFilters().ValueOr(f.HasOnlySourceConnector()) // that has no group filter
+		isTranslated := passesFilters || standing.PairOf(f).IsTwoWay && f.IsReplicatedFromTarget(row.Topic)
 		return !isTranslated || row.SourceOffset().ValueOr(-1) < 0
 	})
 	if len(rows) == 0 {
@@ -74,7 +75,7 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) [
 		changes,
 		OnGroups(gate.Stop, f.Source, running...),
 		OnGroups(gate.Start, f.Source, running...))
-	return append(grantReadSteps(f), ManualStep{
+	return append(GrantReadSteps(f), ManualStep{
 		Text:             apply,
 		Command:          strings.Join(commands, " --apply &&\n") + " --apply",
 		Undo:             "run mm2doctor translate rollback with the journal named in the output",
@@ -83,9 +84,9 @@ func translateSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) [
 	})
 }
 
-// grantReadSteps come before a command that sets exact offsets. Without the records, it refuses an offset that MirrorMaker 2 cannot
+// GrantReadSteps come before a command that needs the records. Without them, translate refuses an offset that MirrorMaker 2 cannot
 // translate either.
-func grantReadSteps(f *flow.Flow) []Step {
+func GrantReadSteps(f *flow.Flow) []Step {
 	if !offsetbounds.IsReadDenied(f) {
 		return nil
 	}

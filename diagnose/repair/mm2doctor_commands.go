@@ -283,7 +283,7 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 	run := MM2DoctorCommand(append(words, "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))...)
 	fix.Steps = []Step{ManualStep{Text: stepText, Command: run, IsService: true}}
 	if command == "follow" {
-		fix.Steps = append(grantReadSteps(f), ManualStep{
+		fix.Steps = append(GrantReadSteps(f), ManualStep{
 			Text:      stepText,
 			Command:   run + " --yes", // a service has no terminal on which to confirm
 			Undo:      "stop it; the offsets that it has committed stay",
@@ -302,7 +302,7 @@ func FollowAfterFix(f *flow.Flow, text string, first ...Step) Fix {
 		return isManual && manual.SetsExactOffsets
 	}
 	if slices.ContainsFunc(first, setsExactOffsets) { // Read has been granted for that step
-		fix.Steps = fix.Steps[len(grantReadSteps(f)):]
+		fix.Steps = fix.Steps[len(GrantReadSteps(f)):]
 	}
 	fix.Steps = slices.Concat(first, fix.Steps)
 	return fix

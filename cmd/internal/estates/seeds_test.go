@@ -74,6 +74,10 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 47 * time.Second, exitCode: 0, has: `MM2D-409\).* WARN [a-z, ]*payouts`, lacks: "MM2D-106"},
 		{rule: "a short retention is one cause", scenario: flows.DrawWithPast(1100038),
 			delay: 22 * time.Second, exitCode: 1, has: `retention.ms=604800000`, lacks: "--reset-offsets"},
+		{rule: "compare is not advised without the right to read", scenario: flows.DrawWithPast(1100151),
+			delay: 4 * time.Minute, exitCode: 1, has: `1\. grant mm2doctor Read.* 2\. list the missing records`},
+		{rule: "a rewind has its command although there is no checkpoint connector", scenario: flows.Draw(1000279),
+			delay: 3 * time.Minute, exitCode: 1, has: `--group warehouse.* --allow-rewind --apply`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -167,5 +167,5 @@ func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 	text := "Let the groups consume past the missing records on " + f.Source + " before a failover: MirrorMaker 2 " +
 		"does not go back for them. Then accept the gap, as diagnose will show."
 	prevention, changes := preventNextGap(p.row)
-	return repair.MM2Fix(text+prevention, 0, append([]repair.Step{list}, changes...)...)
+	return repair.MM2Fix(text+prevention, 0, slices.Concat(repair.GrantReadSteps(f), []repair.Step{list}, changes)...)
 }
