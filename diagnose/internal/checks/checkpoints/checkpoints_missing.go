@@ -58,7 +58,7 @@ func (p missingCheckpointsTopic) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s does not exist on %s, although the checkpoint connector should create it on startup",
 			f.CheckpointsTopic, f.Target) + similarTopicHint(f),
-		Consequence: "No group has a translated offset.",
+		Consequence: "No group gets a translated offset.",
 	}
 	fd.AddEvidence("looked for", f.CheckpointsTopic)
 	fd.AddEvidence("on", f.Target)

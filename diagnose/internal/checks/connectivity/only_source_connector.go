@@ -68,7 +68,7 @@ func (p loneSourceConnector) Finding() *finding.Finding {
 		Title:    "The flow probably has no checkpoint connector",
 		Cause: "a source connector has created " + p.syncsTopic + ", and the target has topics of the source, but no " +
 			"checkpoints topic. Only a MirrorCheckpointConnector translates group offsets, and on Connect it has to be created separately",
-		Consequence: "No group has a translated offset. Nothing else was diagnosed.",
+		Consequence: "No group gets a translated offset. Nothing else was diagnosed.",
 	}
 }
 
