@@ -69,7 +69,7 @@ func TestMeasure(t *testing.T) {
 	}
 	results := m.playAll(t)
 	kinds := failuresByKind(results)
-	fmt.Printf("%s%s\n%s", scoreOf(results), describeAlerts(results), listKinds(kinds))
+	fmt.Printf("%s%s%s\n%s", scoreOf(results), describeAlerts(results), describeFit(results), listKinds(kinds))
 	if *withLaws {
 		fmt.Printf("\n%s", breachesOf(results))
 	}
@@ -86,7 +86,7 @@ func TestMeasure(t *testing.T) {
 func (m measure) playAll(t *testing.T) []result {
 	t.Helper()
 	first, n := m.first, m.estates
-	results, dir := make([]result, n), t.TempDir()
+	results := make([]result, n)
 	var players errgroup.Group
 	players.SetLimit(2 * runtime.GOMAXPROCS(0))
 	for i := range n {
@@ -94,8 +94,9 @@ func (m measure) playAll(t *testing.T) []result {
 			t.Logf("%d of %d estates have begun", i, n)
 		}
 		players.Go(func() error {
-			own, err := os.MkdirTemp(dir, "")
+			own, err := os.MkdirTemp("", "") // the screens print it, and that of t.TempDir is far longer than a user's
 			if err == nil {
+				defer os.RemoveAll(own)
 				results[i], err = m.play(m.draw(first+i), own, m.followsFixes)
 			}
 			if err != nil {

@@ -49,6 +49,8 @@ type look struct {
 	alerts []string // critical ones, only in an estate without a cause
 	// hasUnseenHarm means that only records which cannot be read would show a harm, and passesUnseen that the exit code is 0 beside it.
 	hasUnseenHarm, passesUnseen bool
+	mustShowCause               bool
+	height                      int // of the screen
 	// truth and screen are kept only for a failure.
 	truth  string
 	screen string
@@ -165,6 +167,7 @@ func (o *observer) look(v view, m moment) (look, error) {
 		t.hideUnseen()
 	}
 	l := look{view: v, moment: m, mark: t.grade(s), hasUnseenHarm: len(t.unseen) > 0, passesUnseen: len(t.unseen) > 0 && s.exitCode == 0}
+	l.mustShowCause, l.height = len(t.required()) > 0 && !t.isStarting, s.height
 	if l.grade == falseAlarm && !t.seesWorker && s.asksForWorker() && o.isEndedByWorker(v) {
 		l.grade = deciding
 	}

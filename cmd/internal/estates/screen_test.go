@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,6 +24,7 @@ type screen struct {
 	exitCode int
 	report   *finding.Report // nil if the run ended with an error
 	rows     map[string]answer.Row
+	height   int // in a terminal of terminalColumns
 }
 
 func streamsOf(site *flows.Site, out *bytes.Buffer) *term.Streams {
@@ -32,7 +34,7 @@ func streamsOf(site *flows.Site, out *bytes.Buffer) *term.Streams {
 // diagnose runs the command, and keeps its report.
 func diagnose(site *flows.Site, args []string) screen {
 	var s screen
-	var out bytes.Buffer
+	var out, inTerminal bytes.Buffer
 	command := diagnosecmd.New(streamsOf(site, &out), func(ctx context.Context, o *diagnosing.Options) error {
 		defer func() { *o = diagnosing.Options{} }() // Cobra keeps the flags of every command for ever, and they point to the options
 		report, outputs, failOn, err := diagnosecmd.BuildReport(ctx, o)
@@ -40,14 +42,19 @@ func diagnose(site *flows.Site, args []string) screen {
 			return err
 		}
 		s.report, s.exitCode = report, diagnosing.ExitCode(report, failOn)
+		if err := o.Print(report, outputs, s.exitCode); err != nil {
+			return err
+		}
+		o.Streams = terminalStreams(&inTerminal)
 		return o.Print(report, outputs, s.exitCode)
 	})
 	command.SilenceErrors, command.SilenceUsage = true, true
 	command.SetArgs(args)
 	if err := command.Execute(); err != nil {
 		s.exitCode = exit.CodeOf(err)
-		fmt.Fprintln(&out, "mm2doctor:", err)
+		fmt.Fprintln(io.MultiWriter(&out, &inTerminal), "mm2doctor:", err)
 	}
+	s.height = heightOf(inTerminal.String())
 	result := s
 	s, result.text, result.rows = screen{}, out.String(), rowsByGroup(s.report)
 	return result
