@@ -30,6 +30,19 @@ func screenOf(exitCode int, text string, marked []string, codes ...finding.Code)
 	return s
 }
 
+// withState changes the mark of billing's row.
+func (s screen) withState(state answer.State) screen {
+	row := s.rows["billing"]
+	row.State = state
+	s.rows["billing"] = row
+	return s
+}
+
+// truthWith returns that of two groups without a cause.
+func truthWith(billing flows.Fate) truth {
+	return truth{seesWorker: true, fates: flows.Fates{"billing": billing, "booking": {}}}
+}
+
 // truthOf returns that of two groups. The named cause, if any, does a harm to billing.
 func truthOf(cause string, harm flows.Harm, age time.Duration, seesWorker bool) truth {
 	t := truth{seesWorker: seesWorker, fates: flows.Fates{"billing": {Harm: harm & flows.Loses}, "booking": {}}}
@@ -38,6 +51,22 @@ func truthOf(cause string, harm flows.Harm, age time.Duration, seesWorker bool) 
 		t.causes = []presentCause{{Cause: c, victims: victims, harmsLater: victims, age: age, dueAfter: c.DueAfter(seesWorker)}}
 	}
 	return t
+}
+
+type gradeCase struct {
+	name   string
+	truth  truth
+	screen screen
+	want   grade
+}
+
+func expectGrades(t *testing.T, cases []gradeCase) {
+	t.Helper()
+	for _, c := range cases {
+		if got := c.truth.grade(c.screen); got.grade != c.want {
+			t.Errorf("%s: %s (%s), want %s", c.name, got.grade, got.why, c.want)
+		}
+	}
 }
 
 func TestRubric(t *testing.T) {
@@ -61,12 +90,7 @@ func TestRubric(t *testing.T) {
 	)
 	withoutRows := screenOf(1, withFix, victim, 203)
 	clear(withoutRows.rows)
-	for _, c := range []struct {
-		name   string
-		truth  truth
-		screen screen
-		want   grade
-	}{
+	expectGrades(t, []gradeCase{
 		{"healthy", healthy, screenOf(0, "HEALTHY", nil), right},
 		{"UNKNOWN on a healthy look", healthy, screenOf(3, "UNKNOWN", nil), falseAlarm},
 		{"PENDING on a healthy look", healthy, screenOf(3, "PENDING", nil), falseAlarm},
@@ -91,11 +115,7 @@ func TestRubric(t *testing.T) {
 		{"healthy before a round has passed", tooEarly, screenOf(0, "HEALTHY", nil), unscored},
 		{"an invented cause before a round has passed", tooEarly, screenOf(1, "BROKEN", victim, 113), wrong},
 		{"healthy while no commit was due", traceless, screenOf(0, "HEALTHY", nil), unscored},
-	} {
-		if got := c.truth.grade(c.screen); got.grade != c.want {
-			t.Errorf("%s: %s (%s), want %s", c.name, got.grade, got.why, c.want)
-		}
-	}
+	})
 }
 
 func TestEstateCountsOnceWithItsWorstLook(t *testing.T) {

@@ -157,15 +157,7 @@ func (o *observer) look(v view, m moment) (look, error) {
 	if v.isForGroup {
 		args = append(args, "--group", o.group)
 	}
-	t := o.truthAt(v, m)
-	s := diagnose(o.site, args)
-	t.keepWhatLasted(o.truthAt(v, m))
-	if v.isForGroup {
-		t.narrowTo(o.group)
-	}
-	if o.scenario.HidesRecords {
-		t.hideUnseen()
-	}
+	t, s := o.run(v, m, args)
 	l := look{view: v, moment: m, mark: t.grade(s), hasUnseenHarm: len(t.unseen) > 0, passesUnseen: len(t.unseen) > 0 && s.exitCode == 0}
 	l.mustShowCause, l.height = len(t.required()) > 0 && !t.isStarting, s.height
 	if l.grade == falseAlarm && !t.seesWorker && s.asksForWorker() && o.isEndedByWorker(v) {
@@ -183,6 +175,20 @@ func (o *observer) look(v view, m moment) (look, error) {
 		l.truth, l.screen = t.String(), s.text
 	}
 	return l, nil
+}
+
+// run returns a screen, and the truth while its command ran.
+func (o *observer) run(v view, m moment, args []string) (truth, screen) {
+	t := o.truthAt(v, m)
+	s := diagnose(o.site, args)
+	t.keepWhatLasted(o.truthAt(v, m))
+	if v.isForGroup {
+		t.leaveOut(func(group string) bool { return group != o.group })
+	}
+	if o.scenario.HidesRecords {
+		t.hideUnseen()
+	}
+	return t, s
 }
 
 // isEndedByWorker reports whether the Connect URL, which a screen has asked for, gives exit code 0.
@@ -245,9 +251,9 @@ func (t *truth) keepWhatLasted(later truth) {
 	}
 }
 
-func (t *truth) narrowTo(group string) {
-	isOther := func(name string, _ flows.Harm) bool { return name != group }
-	maps.DeleteFunc(t.fates, func(name string, _ flows.Fate) bool { return name != group })
+func (t *truth) leaveOut(isLeftOut func(group string) bool) {
+	isOther := func(group string, _ flows.Harm) bool { return isLeftOut(group) }
+	maps.DeleteFunc(t.fates, func(group string, _ flows.Fate) bool { return isLeftOut(group) })
 	maps.DeleteFunc(t.unavoidable, isOther)
 	for _, c := range t.causes {
 		maps.DeleteFunc(c.victims, isOther)
