@@ -131,3 +131,14 @@ func TestEstateCountsOnceWithItsWorstLook(t *testing.T) {
 		t.Errorf("got %#v, want %#v", got, want)
 	}
 }
+
+func TestQuotaMayMarkEachGroupWhoseRecordsWait(t *testing.T) {
+	const quota, text = "a quota lets a tenth of the traffic through", "DEGRADED\nFix Raise the quota"
+	waiting, arrived := truthOf(quota, flows.Waits, 3*time.Minute, true), truthOf(quota, flows.Waits, 3*time.Minute, true)
+	waiting.fates["booking"] = flows.Fate{HasBacklog: true}
+	expectGrades(t, []gradeCase{
+		{"marked while records wait", waiting, screenOf(3, text, []string{"billing", "booking"}, 114), right},
+		{"ticked before the deadline", waiting, screenOf(3, text, []string{"billing"}, 114), right},
+		{"marked although none waits", arrived, screenOf(3, text, []string{"billing", "booking"}, 114), wrong},
+	})
+}

@@ -295,8 +295,15 @@ func (t truth) faultOfRow(s screen, group string, hidden []*flows.Cause) string 
 	case harming != nil:
 		return fmt.Sprintf("gives another cause to a victim of: %s (%s)", harming.Name, group)
 	case row.State == answer.Pending && t.hasJustStarted():
+	case fate.HasBacklog && t.showsLagOfQuota(row):
 	case !isTicked && !mayBeHarmed && !hasOwnWarning:
 		return fmt.Sprintf("marks a group that no cause harms (%s)", group)
 	}
 	return ""
+}
+
+// showsLagOfQuota reports whether a quota is in force, and the row says no more than that records wait.
+func (t truth) showsLagOfQuota(row answer.Row) bool {
+	isThrottled := !t.isAfterCure && slices.ContainsFunc(t.causes, func(c presentCause) bool { return c.Trace == flows.InLag })
+	return isThrottled && (row.State == answer.Pending || row.Finding != nil && row.Finding.Code == codes.ReplicationLagging)
 }

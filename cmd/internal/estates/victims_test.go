@@ -16,6 +16,7 @@ func TestVictimsOfDrawnEstates(t *testing.T) {
 	}{
 		{"a later restart does not excuse a missing checkpoints topic", 1100225, "the checkpoints topic is deleted", "billing", flows.NotRenewed},
 		{"a group without a commit is no victim", 1100147, "the checkpoint connector loses its policy", "backfill-check", 0},
+		{"a quota does not harm a group whose records get through", 1100026, "a quota lets a tenth of the traffic through", "on-call", 0},
 	} {
 		s := flows.DrawWithPast(c.seed)
 		planting := slices.IndexFunc(s.Plantings, func(p flows.Planting) bool { return p.Name == c.cause })
