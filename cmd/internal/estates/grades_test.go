@@ -142,3 +142,20 @@ func TestQuotaMayMarkEachGroupWhoseRecordsWait(t *testing.T) {
 		{"marked although none waits", arrived, screenOf(3, text, []string{"billing", "booking"}, 114), wrong},
 	})
 }
+
+func TestPartitionThatHasArrivedIsHistory(t *testing.T) {
+	withBoth := func() truth {
+		both := truthOf("a partition is added", flows.LacksOffset, 9*time.Minute, true)
+		both.causes = append(both.causes, truthOf("the checkpoints topic is deleted", flows.NotRenewed, 9*time.Minute, true).causes...)
+		return both
+	}
+	missing, arrived, alone := withBoth(), withBoth(), truthOf("a partition is added", flows.LacksOffset, 9*time.Minute, true)
+	arrived.retireNewPartition()
+	alone.retireNewPartition()
+	onlyOther := screenOf(1, "BROKEN\nFix restart it", []string{"billing"}, 201)
+	expectGrades(t, []gradeCase{
+		{"the target lacks the partition", missing, onlyOther, wrong},
+		{"the target has it", arrived, onlyOther, right},
+		{"nothing else explains the missing offset", alone, screenOf(3, "UNKNOWN", []string{"billing"}), wrong},
+	})
+}

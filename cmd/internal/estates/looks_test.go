@@ -203,6 +203,7 @@ func (o *observer) isEndedByWorker(v view) bool {
 func (o *observer) truthAt(v view, m moment) truth {
 	t := truth{seesWorker: o.scenario.SeesWorker(v.input), hasOldBugs: o.scenario.Release == "3.6.2", hasCrashed: o.scenario.HasCrashed(),
 		isAfterCure: m.isAfterCure, sinceCure: o.scenario.LookDelay(m.look()), slack: o.scenario.Slack()}
+	var hasAllPartitions bool
 	o.site.With(func(e *flows.Estate) {
 		if o.fatesAt != e.Elapsed() {
 			o.fates, o.fatesAt = e.Fates(), e.Elapsed()
@@ -210,6 +211,7 @@ func (o *observer) truthAt(v view, m moment) truth {
 		t.fates, t.isStarting, t.sinceStart = maps.Clone(o.fates), e.IsStarting(), e.SinceStart()
 		t.hasOwnLogin = o.scenario.HidesRecords
 		t.isWorkerDead = e.IsDown() && v.input == flows.ConnectURL
+		hasAllPartitions = e.HasAllPartitions()
 	})
 	at := m.look()
 	if t.unavoidable = maps.Clone(o.outcome.ByDesign[at]); m.isAfterCure {
@@ -226,6 +228,9 @@ func (o *observer) truthAt(v view, m moment) truth {
 			}
 		}
 		t.causes = append(t.causes, c)
+	}
+	if hasAllPartitions {
+		t.retireNewPartition()
 	}
 	return t
 }

@@ -72,12 +72,14 @@ type presentCause struct {
 	harmsLater    flows.Victims
 	age, dueAfter time.Duration
 	isInNoInput   bool
+	// isHistory means that it has ceased, and that another cause keeps all its victims from recovering.
+	isHistory bool
 }
 
 // isDue reports whether the cause must show. One that shows only by a missed round needs a victim that has missed something.
 func (c presentCause) isDue() bool {
 	hasLeftTrace := c.dueAfter == 0 || len(c.victims.Of(^flows.NotRenewed)) > 0
-	return c.age >= c.dueAfter && hasLeftTrace && !c.isInNoInput
+	return c.age >= c.dueAfter && hasLeftTrace && !c.isInNoInput && !c.isHistory
 }
 
 func (t truth) String() string {
@@ -113,6 +115,20 @@ func (t truth) suffering(harm flows.Harm) flows.Victims {
 
 func (t truth) hasGroup(is func(flows.Fate) bool) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(t.fates)), is)
+}
+
+// retireNewPartition is for a target that has all partitions. A group whose offset is not renewed then lacks it for that reason alone.
+func (t *truth) retireNewPartition() {
+	isUnrenewed := func(group string) bool {
+		return slices.ContainsFunc(t.causes, func(c presentCause) bool { return !c.AddsPartition && c.victims[group]&flows.NotRenewed != 0 })
+	}
+	for i, c := range t.causes {
+		t.causes[i].isHistory = c.AddsPartition && areAll(slices.Collect(maps.Keys(c.victims)), isUnrenewed)
+	}
+}
+
+func areAll(groups []string, is func(group string) bool) bool {
+	return !slices.ContainsFunc(groups, func(group string) bool { return !is(group) })
 }
 
 // required returns the causes that the screen must show.
