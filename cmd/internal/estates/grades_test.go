@@ -159,3 +159,11 @@ func TestPartitionThatHasArrivedIsHistory(t *testing.T) {
 		{"nothing else explains the missing offset", alone, screenOf(3, "UNKNOWN", []string{"billing"}), wrong},
 	})
 }
+
+func TestGroupThatNoTaskHasMayBePending(t *testing.T) {
+	pending := screenOf(3, "PENDING", nil).withState(answer.Pending)
+	expectGrades(t, []gradeCase{
+		{"until it is found", truthWith(flows.Fate{AwaitsDiscovery: true}), pending, right},
+		{"after that", truthWith(flows.Fate{}), pending, falseAlarm},
+	})
+}

@@ -188,7 +188,7 @@ func (t truth) gradeWaiting(s screen) mark {
 
 func (t truth) gradeHealthy(s screen) mark {
 	isCureUnderWay := t.isAfterCure && t.sinceCure < flows.Round+t.slack+time.Minute // a restart takes its time too
-	if mayWait := s.isPending() && (isCureUnderWay || t.hasJustStarted()); s.exitCode != 0 && !mayWait {
+	if mayWait := s.isPending() && (isCureUnderWay || t.hasJustStarted() || t.awaitsOnlyDiscovery(s)); s.exitCode != 0 && !mayWait {
 		return markf(falseAlarm, "exit code %d%s", s.exitCode, listCodes(t.alarmsBeyondDesign(s)))
 	}
 	if untrue := t.untrueAlarms(s); len(untrue) > 0 {
@@ -198,6 +198,11 @@ func (t truth) gradeHealthy(s screen) mark {
 		return mark{grade: right}
 	}
 	return t.gradeRows(s, mark{grade: right}, nil)
+}
+
+func (t truth) awaitsOnlyDiscovery(s screen) bool {
+	pending := s.groupsIn(answer.Pending)
+	return len(pending) > 0 && areAll(pending, func(group string) bool { return t.fates[group].AwaitsDiscovery })
 }
 
 func (t truth) hasJustStarted() bool { return t.sinceStart > 0 && t.sinceStart < flows.Round+t.slack }

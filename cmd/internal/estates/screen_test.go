@@ -73,6 +73,15 @@ func rowsByGroup(r *finding.Report) map[string]answer.Row {
 	return rows
 }
 
+func (s screen) groupsIn(state answer.State) (groups []string) {
+	for group, row := range s.rows {
+		if row.State == state {
+			groups = append(groups, group)
+		}
+	}
+	return groups
+}
+
 func (s screen) isPending() bool { return strings.HasPrefix(s.text, "PENDING") }
 
 func (s screen) asksToWait() bool { return shows(s.beside(term.LabelVerify), "--wait") }
