@@ -167,3 +167,16 @@ func TestGroupThatNoTaskHasMayBePending(t *testing.T) {
 		{"after that", truthWith(flows.Fate{}), pending, falseAlarm},
 	})
 }
+
+func TestOffsetBelowTheLogStartOutlastsItsCure(t *testing.T) {
+	cured := func(isBelow bool) truth {
+		after := truthWith(flows.Fate{Harm: flows.LacksOffset, IsBelowLogStart: isBelow})
+		after.isAfterCure, after.causes = true, []presentCause{{Cause: flows.CauseNamed("a target topic has a shorter retention")}}
+		return after
+	}
+	broken := screenOf(1, "BROKEN", []string{"billing"}, 309)
+	expectGrades(t, []gradeCase{
+		{"it is below", cured(true), broken, right},
+		{"it is only missing", cured(false), broken, wrong},
+	})
+}

@@ -180,10 +180,19 @@ func (t truth) gradeWaiting(s screen) mark {
 		return mark{grade: deciding}
 	}
 	isLedByWarning := strings.HasPrefix(s.text, "DEGRADED")
-	if !s.isPending() && !s.asksToWait() && !isLedByWarning {
+	if !s.isPending() && !s.asksToWait() && !isLedByWarning && !t.isBrokenOnlyByLogStart(s) {
 		return markf(wrong, "does not say to wait: %s", s.verdict())
 	}
 	return mark{grade: right}
+}
+
+// isBrokenOnlyByLogStart reports whether the errors are about offsets that really are below the target's log start.
+func (t truth) isBrokenOnlyByLogStart(s screen) bool {
+	broken := s.groupsIn(answer.Broken)
+	return len(broken) > 0 && areAll(broken, func(group string) bool {
+		cause := s.rows[group].Finding
+		return t.fates[group].IsBelowLogStart && cause != nil && cause.Code == codes.TargetOffsetOutOfRange
+	})
 }
 
 func (t truth) gradeHealthy(s screen) mark {
