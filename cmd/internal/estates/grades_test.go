@@ -180,3 +180,37 @@ func TestOffsetBelowTheLogStartOutlastsItsCure(t *testing.T) {
 		{"it is only missing", cured(false), broken, wrong},
 	})
 }
+
+func TestOneOffIsAQuestion(t *testing.T) {
+	oneOff, victim := truthWith(flows.Fate{Harm: flows.LacksOffset, IsOneOff: true}), []string{"billing"}
+	expectGrades(t, []gradeCase{
+		{"it is broken", oneOff, screenOf(1, "BROKEN", victim, 206), falseAlarm},
+		{"it is passed", oneOff, screenOf(0, "HEALTHY", nil), falseExit0},
+		{"it has no line", oneOff, screenOf(3, "DEGRADED", victim, 206).withState(answer.Unknown), wrong},
+		{"it is pending", oneOff, screenOf(3, "PENDING", nil).withState(answer.Pending), right},
+	})
+}
+
+func TestPrintedLineMustEndTheQuestion(t *testing.T) {
+	notJudged := func(groups ...string) screen {
+		s := screenOf(0, "HEALTHY", nil)
+		for _, group := range groups {
+			s.rows[group] = answer.Row{Case: answer.Case{Effect: answer.NotJudged}, State: answer.Neutral}
+		}
+		return s
+	}
+	for name, c := range map[string]struct {
+		screen screen
+		want   grade
+	}{
+		"it ends it":                 {notJudged("billing"), right},
+		"it matches another group":   {notJudged("billing", "booking"), wrong},
+		"the group comes back":       {screenOf(3, "PENDING", nil).withState(answer.Pending), falseAlarm},
+		"the exit code is not 0 yet": {screenOf(3, "UNKNOWN", nil), falseAlarm},
+	} {
+		oneOff := truthWith(flows.Fate{Harm: flows.LacksOffset, IsOneOff: true})
+		if got := oneOff.gradeAnswered(c.screen, func(group string) bool { return group == "billing" }); got.grade != c.want {
+			t.Errorf("%s: %s (%s), want %s", name, got.grade, got.why, c.want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package estates
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -63,6 +64,7 @@ type observer struct {
 	site       *flows.Site
 	group      string // for --group
 	checksLaws bool
+	answers    follower // has the lines that were printed for one-offs
 	// fates are those at fatesAt, since most looks take no simulated time.
 	fates   flows.Fates
 	fatesAt time.Duration
@@ -76,6 +78,7 @@ func observe(s *flows.Scenario, outcome *flows.Outcome, dir string, how looking)
 	}
 	o := &observer{scenario: s, outcome: outcome, site: site, checksLaws: how.checksLaws}
 	o.group = o.chooseGroup()
+	o.answers.dir = filepath.Join(dir, "answers") // where only --settings finds them
 	site.With(func(e *flows.Estate) { e.At(s.CuredAt(), s.Cure) })
 	for _, m := range allMoments {
 		for _, v := range viewsOf(s, m) {
@@ -160,8 +163,9 @@ func (o *observer) look(v view, m moment) (look, error) {
 	t, s := o.run(v, m, args)
 	l := look{view: v, moment: m, mark: t.grade(s), hasUnseenHarm: len(t.unseen) > 0, passesUnseen: len(t.unseen) > 0 && s.exitCode == 0}
 	l.mustShowCause, l.height = len(t.required()) > 0 && !t.isStarting, s.height
-	if l.grade == falseAlarm && !t.seesWorker && s.asksForWorker() && o.isEndedByWorker(v) {
-		l.grade = deciding
+	var screens string
+	if l.mark, screens, err = o.answerQuestions(l, t, s, args); err != nil {
+		return look{}, err
 	}
 	if len(o.scenario.Plantings) == 0 && !v.isForGroup {
 		if l.alerts, err = s.criticalAlerts(); err != nil {
@@ -172,9 +176,28 @@ func (o *observer) look(v view, m moment) (look, error) {
 		l.breach = breachOf(o.scenario, s, func() screen { return diagnose(o.site, append(args, "--records")) })
 	}
 	if l.grade > deciding {
-		l.truth, l.screen = t.String(), s.text
+		l.truth, l.screen = t.String(), screens
 	}
 	return l, nil
+}
+
+// answerQuestions does what a screen asks for, and returns the look's final mark and all its screens.
+func (o *observer) answerQuestions(l look, t truth, s screen, args []string) (m mark, screens string, err error) {
+	m, screens = l.mark, s.text
+	var settings []string
+	if mayBeOnlyQuestion := !l.isForGroup && !t.isStarting && len(t.required()) == 0 && t.faultOfOneOffs(s).grade == unscored; mayBeOnlyQuestion {
+		if settings, err = o.answerOneOffs(s); err != nil {
+			return m, screens, err
+		}
+	}
+	if settings != nil {
+		t, s = o.run(l.view, l.moment, slices.Concat(args, settings))
+		m, screens = t.gradeAnswered(s, o.isExcused), screens+"\nwith the printed line:\n"+s.text
+	}
+	if m.grade == falseAlarm && !t.seesWorker && s.asksForWorker() && o.isEndedByWorker(l.view, settings) {
+		m.grade = deciding
+	}
+	return m, screens, nil
 }
 
 // run returns a screen, and the truth while its command ran.
@@ -192,8 +215,9 @@ func (o *observer) run(v view, m moment, args []string) (truth, screen) {
 }
 
 // isEndedByWorker reports whether the Connect URL, which a screen has asked for, gives exit code 0.
-func (o *observer) isEndedByWorker(v view) bool {
+func (o *observer) isEndedByWorker(v view, settings []string) bool {
 	args, err := o.site.Arguments(flows.ConnectURL)
+	args = append(args, settings...)
 	if v.isForGroup {
 		args = append(args, "--group", o.group)
 	}

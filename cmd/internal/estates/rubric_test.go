@@ -142,6 +142,7 @@ func (t truth) grade(s screen) mark {
 	isHarmAhead := slices.ContainsFunc(t.causes, func(c presentCause) bool { return len(c.harmsLater) > 0 })
 	// Duplicates alone are a warning, with exit code 0.
 	grave := slices.IndexFunc(required, func(c presentCause) bool { return len(c.victims.Of(^flows.Repeats)) > 0 })
+	ofOneOffs := t.faultOfOneOffs(s)
 	switch {
 	case s.exitCode == 0 && len(losing) > 0:
 		return markf(falseExit0, "a failover would harm %s", losing)
@@ -149,6 +150,8 @@ func (t truth) grade(s screen) mark {
 		return markf(unscored, "MirrorMaker 2 is starting")
 	case s.exitCode == 0 && grave >= 0:
 		return markf(falseExit0, "%s: harms %s", required[grave].Name, required[grave].victims)
+	case ofOneOffs.grade != unscored:
+		return ofOneOffs
 	case len(required) > 0:
 		return t.gradeFault(s, required)
 	case isHarmAhead && len(t.untrueAlarms(s)) > 0:
