@@ -184,6 +184,13 @@ func (o *observer) look(v view, m moment) (look, error) {
 // answerQuestions does what a screen asks for, and returns the look's final mark and all its screens.
 func (o *observer) answerQuestions(l look, t truth, s screen, args []string) (m mark, screens string, err error) {
 	m, screens = l.mark, s.text
+	if withAlias := o.answerAlias(s, args); withAlias != nil && m.grade == wrong {
+		t, s = o.run(l.view, l.moment, withAlias)
+		if m = t.grade(s); m.grade == right {
+			m.grade = deciding
+		}
+		return m, screens + "\nwith the alias:\n" + s.text, nil
+	}
 	var settings []string
 	if mayBeOnlyQuestion := !l.isForGroup && !t.isStarting && len(t.required()) == 0 && t.faultOfOneOffs(s).grade == unscored; mayBeOnlyQuestion {
 		if settings, err = o.answerOneOffs(s); err != nil {

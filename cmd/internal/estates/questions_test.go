@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
 
 // A question that only the operator can answer is graded by the screen that follows the answer.
@@ -91,4 +93,18 @@ func (t truth) gradeAnswered(s screen, isExcused func(group string) bool) mark {
 	}
 	t.leaveOut(isExcused)
 	return t.grade(s)
+}
+
+// answerAlias returns the arguments with the source's present alias, or none unless the screen asks for one and offers it.
+func (o *observer) answerAlias(s screen, args []string) []string {
+	var alias string
+	o.site.With(func(e *flows.Estate) { alias = e.SourceAlias() })
+	source := slices.Index(args, "--source")
+	isAsked := s.exitCode == exit.Incomplete && s.hasCode(codes.FlowNotFound) && shows(s.text, `\b`+alias+`\b`)
+	if !isAsked || source < 0 || alias == string(flows.Source) {
+		return nil
+	}
+	args = slices.Clone(args)
+	args[source+1] = alias + "=" + args[source+1]
+	return args
 }
