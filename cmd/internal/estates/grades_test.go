@@ -214,3 +214,14 @@ func TestPrintedLineMustEndTheQuestion(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitMustEndIt(t *testing.T) {
+	arriving, stranded := truthWith(flows.Fate{Harm: flows.LacksOffset, IsOneOff: true}), truthWith(flows.Fate{Harm: flows.LacksOffset, IsOneOff: true})
+	stranded.stranded = map[string]bool{"billing": true}
+	pending := func(text string) screen { return screenOf(3, "PENDING\nFix "+text, nil).withState(answer.Pending) }
+	expectGrades(t, []gradeCase{
+		{"the offset comes", arriving, pending("Wait."), right},
+		{"it never comes", stranded, pending("Wait."), wrong},
+		{"the screen also has the line", stranded, pending("Wait.\nOr " + oneOffReason), right},
+	})
+}

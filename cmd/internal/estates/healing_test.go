@@ -58,8 +58,9 @@ type healer struct {
 	*healing
 	changed map[gate.Effect]bool // by earlier rounds, without the values
 	// lostBefore has the groups that skipped or missed records at the beginning, or have been counted since.
-	lostBefore map[string]bool
-	isNarrowed bool // the last screen was for named groups
+	lostBefore      map[string]bool
+	hasWaitedInVain bool
+	isNarrowed      bool // the last screen was for named groups
 }
 
 // heal follows the screens until one ends with exit code 0, or gives nothing to follow.
@@ -98,6 +99,9 @@ func (h *healer) followScreens() error {
 		}
 		args, err = h.followScreen(s)
 		h.countNewSkips()
+		if err == nil {
+			h.checkWait(s)
+		}
 	}
 	return fmt.Errorf("no exit code 0 after %d screens", maxScreens)
 }
@@ -262,6 +266,21 @@ func (h *healer) countNewSkips() {
 	}
 }
 
+// checkWait is for a screen that has been followed. If it said to wait, the offsets that it promised must have come.
+func (h *healer) checkWait(s screen) {
+	if !s.isPending() || !s.saysToWait() || shows(s.text, oneOffReason) {
+		return
+	}
+	var fates flows.Fates
+	h.site.With(func(e *flows.Estate) { fates = e.Fates() })
+	for _, group := range slices.Sorted(slices.Values(s.groupsIn(answer.Pending))) {
+		if fates[group].Harm&flows.LacksOffset != 0 {
+			h.hasWaitedInVain = true
+			fmt.Fprintf(&h.log, "(%s has no offset after the wait)\n\n", group)
+		}
+	}
+}
+
 // judge is for an estate whose last screen had exit code 0.
 func (h *healer) judge() {
 	var remaining flows.Victims
@@ -280,6 +299,8 @@ func (h *healer) judge() {
 		h.failure = "exit code 0, and a fault is left"
 	case h.newSkips > 0:
 		h.failure = "a new skip"
+	case h.hasWaitedInVain:
+		h.failure = "a wait that brings no offset"
 	case h.rounds > len(h.scenario.Plantings):
 		h.failure = "more rounds than causes"
 	}

@@ -233,7 +233,7 @@ func (o *observer) isEndedByWorker(v view, settings []string) bool {
 
 func (o *observer) truthAt(v view, m moment) truth {
 	t := truth{seesWorker: o.scenario.SeesWorker(v.input), hasOldBugs: o.scenario.Release == "3.6.2", hasCrashed: o.scenario.HasCrashed(),
-		isAfterCure: m.isAfterCure, sinceCure: o.scenario.LookDelay(m.look()), slack: o.scenario.Slack()}
+		isAfterCure: m.isAfterCure, sinceCure: o.scenario.LookDelay(m.look()), slack: o.scenario.Slack(), stranded: o.outcome.Stranded}
 	var hasAllPartitions bool
 	o.site.With(func(e *flows.Estate) {
 		if o.fatesAt != e.Elapsed() {

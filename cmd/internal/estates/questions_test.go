@@ -33,6 +33,8 @@ func (t truth) faultOfOneOffs(s screen) mark {
 			return mark{grade: falseAlarm, why: "calls a one-off broken (" + group + ")", isHealthyLook: true}
 		case state != answer.Pending && !hasNextStep:
 			return markf(wrong, "has no line that ends the question about a one-off (%s)", group)
+		case t.stranded[group] && s.saysToWait() && !hasNextStep:
+			return markf(wrong, "says to wait for an offset that never comes (%s)", group)
 		}
 	}
 	return mark{}

@@ -50,6 +50,7 @@ type truth struct {
 	unavoidable flows.Victims
 	// unseen has the harm that only unreadable records would show. It is not in fates, nor among the victims.
 	unseen     flows.Victims
+	stranded   map[string]bool // see flows.Outcome
 	seesWorker bool
 	// isWorkerDead means that the only input is a URL at which nothing answers.
 	isWorkerDead bool

@@ -86,6 +86,8 @@ func (s screen) isPending() bool { return strings.HasPrefix(s.text, "PENDING") }
 
 func (s screen) asksToWait() bool { return shows(s.beside(term.LabelVerify), "--wait") }
 
+func (s screen) saysToWait() bool { return shows(s.beside(term.LabelFix), `\bWait\b`) }
+
 // verdict returns the first word, and the codes of the alarms.
 func (s screen) verdict() string {
 	word, _, _ := strings.Cut(s.text, " ")
