@@ -225,3 +225,15 @@ func TestWaitMustEndIt(t *testing.T) {
 		{"the screen also has the line", stranded, pending("Wait.\nOr " + oneOffReason), right},
 	})
 }
+
+func TestOrdinaryOperationIsNoError(t *testing.T) {
+	const text = " UNASSIGNED\nFix Wait"
+	starting, replaced := truthWith(flows.Fate{}), truthOf("the source connector's worker is replaced", flows.Waits, 3*time.Minute, true)
+	starting.isStarting = true
+	expectGrades(t, []gradeCase{
+		{"a start is an error", starting, screenOf(1, "BROKEN", nil), wrong},
+		{"a start is pending", starting, screenOf(3, "PENDING", nil), unscored},
+		{"a replaced worker is an error", replaced, screenOf(1, "BROKEN"+text, []string{"billing"}), wrong},
+		{"a replaced worker is pending", replaced, screenOf(3, "PENDING"+text, []string{"billing"}), right},
+	})
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -147,6 +148,8 @@ func (t truth) grade(s screen) mark {
 	switch {
 	case s.exitCode == 0 && len(losing) > 0:
 		return markf(falseExit0, "a failover would harm %s", losing)
+	case s.exitCode == exit.Finding && s.report != nil && t.hasOnlyOrdinaryOperation():
+		return markf(wrong, "takes an ordinary operation for an error: %s", s.verdict())
 	case t.isStarting:
 		return markf(unscored, "MirrorMaker 2 is starting")
 	case s.exitCode == 0 && grave >= 0:
@@ -173,6 +176,13 @@ func (t truth) grade(s screen) mark {
 	m := t.gradeHealthy(s)
 	m.isHealthyLook = true
 	return m
+}
+
+// hasOnlyOrdinaryOperation reports whether nothing is amiss but a start of MirrorMaker 2 or a replaced worker.
+func (t truth) hasOnlyOrdinaryOperation() bool {
+	hasFault := slices.ContainsFunc(t.causes, func(c presentCause) bool { return !c.IsOrdinary })
+	isHarmedAnyway := len(t.unavoidable.Of(flows.Skips|flows.Misses|flows.LacksOffset)) > 0
+	return (t.isStarting || len(t.causes) > 0 && !t.isAfterCure) && !hasFault && !isHarmedAnyway
 }
 
 // gradeWaiting is for groups that are new or were cured, and have yet to get their offsets or records.
