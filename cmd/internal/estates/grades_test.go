@@ -237,3 +237,14 @@ func TestOrdinaryOperationIsNoError(t *testing.T) {
 		{"a replaced worker is pending", replaced, screenOf(3, "PENDING"+text, []string{"billing"}), right},
 	})
 }
+
+func TestDeletingATopicNeedsLostRecords(t *testing.T) {
+	const deletion = " delete the checkpoints topic"
+	policy := truthOf("the checkpoint connector loses its policy", flows.NotRenewed, time.Minute, true)
+	recreated, victim := truthOf("a target topic is recreated", flows.Misses, time.Minute, true), []string{"billing"}
+	expectGrades(t, []gradeCase{
+		{"a setting is enough", policy, screenOf(1, "BROKEN\nFix replication.policy.class"+deletion, victim, 209), wrong},
+		{"it is only an alternative", policy, screenOf(1, "BROKEN\nFix replication.policy.class\nOr"+deletion, victim, 209), right},
+		{"records are lost", recreated, screenOf(1, "BROKEN\nFix replicate it again"+deletion, victim, 106), right},
+	})
+}

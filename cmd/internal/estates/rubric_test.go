@@ -154,6 +154,8 @@ func (t truth) grade(s screen) mark {
 		return markf(unscored, "MirrorMaker 2 is starting")
 	case s.exitCode == 0 && grave >= 0:
 		return markf(falseExit0, "%s: harms %s", required[grave].Name, required[grave].victims)
+	case s.deletesTopic() && !t.mayLackRecords():
+		return markf(wrong, "its fix deletes a topic, although the target lacks no record")
 	case ofOneOffs.grade != unscored:
 		return ofOneOffs
 	case len(required) > 0:
@@ -183,6 +185,12 @@ func (t truth) hasOnlyOrdinaryOperation() bool {
 	hasFault := slices.ContainsFunc(t.causes, func(c presentCause) bool { return !c.IsOrdinary })
 	isHarmedAnyway := len(t.unavoidable.Of(flows.Skips|flows.Misses|flows.LacksOffset)) > 0
 	return (t.isStarting || len(t.causes) > 0 && !t.isAfterCure) && !hasFault && !isHarmedAnyway
+}
+
+// mayLackRecords reports whether replicating again could be needed, which is the only reason here to delete a topic of MirrorMaker 2.
+func (t truth) mayLackRecords() bool {
+	hasLostRecords := t.hasGroup(func(f flows.Fate) bool { return f.HasHoles || f.Harm&flows.Misses != 0 })
+	return hasLostRecords || slices.ContainsFunc(t.causes, func(c presentCause) bool { return shows("replicate it again", c.Fix) })
 }
 
 // gradeWaiting is for groups that are new or were cured, and have yet to get their offsets or records.

@@ -88,6 +88,10 @@ func (s screen) asksToWait() bool { return shows(s.beside(term.LabelVerify), "--
 
 func (s screen) saysToWait() bool { return shows(s.beside(term.LabelFix), `\bWait\b`) }
 
+func (s screen) deletesTopic() bool {
+	return shows(s.beside(term.LabelFix), `delete the (checkpoints|offset-syncs) topic`)
+}
+
 // verdict returns the first word, and the codes of the alarms.
 func (s screen) verdict() string {
 	word, _, _ := strings.Cut(s.text, " ")
