@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"mvdan.cc/sh/v3/shell"
 
@@ -106,7 +107,11 @@ func (f *follower) do(step finding.FixStep, of *finding.Finding) (err error) {
 			e.Install("4.3.1")
 			e.StopMirrorMaker()
 			e.StartMirrorMaker()
+			awaitStart(e)
 			return
+		}
+		if strings.HasPrefix(step.Text, "wait until the tasks") {
+			awaitStart(e)
 		}
 		if removesQuota(step) {
 			e.SetProduceQuota(0)
@@ -120,6 +125,12 @@ func (f *follower) do(step finding.FixStep, of *finding.Finding) (err error) {
 		}
 	})
 	return err
+}
+
+func awaitStart(e *flows.Estate) {
+	for e.IsStarting() {
+		e.RunUntil(e.Elapsed() + time.Second)
+	}
 }
 
 func removesQuota(step finding.FixStep) bool {

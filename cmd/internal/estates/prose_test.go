@@ -11,7 +11,7 @@ import (
 
 // The sentences of a fix that ask for something, and have no step.
 const (
-	letsGroupsConsume  = `^(Before a failover, l|L)et the groups?\b[^.]*\b(consum\w+|catch up)\b`
+	letsGroupsConsume  = `(^|shows each\): )(Before a failover, l|L)et the groups?\b[^.]*\b(consum\w+|catch up)\b`
 	startsBrokers      = `Start the brokers of b that host`
 	movesSubscriptions = `^Make the applications subscribe to`
 	grantsRead         = `[Gg]rant mm2doctor Read on the replicated topics`
