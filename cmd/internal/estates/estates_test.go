@@ -131,5 +131,8 @@ func (how looking) play(s *flows.Scenario, dir string, followsFixes bool) (r res
 	if begin, needsFix := healingStart(s, outcome); err == nil && followsFixes && needsFix {
 		r.healing, err = heal(s, begin, dir)
 	}
+	if r.healing != nil && r.healing.leavesUnseenHarm {
+		r.healing = nil
+	}
 	return r, err
 }

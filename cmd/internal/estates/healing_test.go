@@ -3,6 +3,7 @@ package estates
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -25,7 +26,9 @@ type healing struct {
 	// failure is empty if the estate was healed.
 	failure       string
 	isNotModelled bool
-	log           strings.Builder
+	// leavesUnseenHarm means that it has failed only by a harm which unreadable records would show.
+	leavesUnseenHarm bool
+	log              strings.Builder
 }
 
 const (
@@ -284,7 +287,8 @@ func (h *healer) checkWait(s screen) {
 // judge is for an estate whose last screen had exit code 0.
 func (h *healer) judge() {
 	var remaining flows.Victims
-	h.site.With(func(e *flows.Estate) { remaining = e.RemainingHarm() })
+	var unseen flows.Victims
+	h.site.With(func(e *flows.Estate) { unseen, remaining = e.UnseenHarm(), e.RemainingHarm() })
 	for _, group := range h.excused {
 		delete(remaining, group)
 	}
@@ -292,6 +296,9 @@ func (h *healer) judge() {
 		remaining = remaining.Of(^flows.NotRenewed)
 	}
 	fmt.Fprintln(&h.log, "still harmed:", remaining)
+	isUnseen := func(group string) bool { return remaining[group]&^unseen[group] == 0 }
+	hasOtherFlaw := h.newSkips > 0 || h.hasWaitedInVain || h.rounds > len(h.scenario.Plantings)
+	h.leavesUnseenHarm = len(remaining) > 0 && areAll(slices.Collect(maps.Keys(remaining)), isUnseen) && !hasOtherFlaw
 	switch {
 	case len(remaining) > 0 && h.isNarrowed:
 		h.failure = "Verify looks only at named groups, and a fault is left"

@@ -16,7 +16,7 @@ import (
 type result struct {
 	scenario *flows.Scenario
 	looks    []look
-	healing  *healing // nil if no cause needs a fix
+	healing  *healing // nil if no cause needs a fix, or only an unseen harm is left
 }
 
 // tally counts estates, each once for each of its views. So ten looks at one miss count as one.
