@@ -164,7 +164,8 @@ func (f *follower) setOffsets(command string, effects []gate.Effect) error {
 	if offer := moreDuplicates.FindString(strings.Join(strings.Fields(output), " ")); code == exit.Refused && offer != "" {
 		code, output = f.run(append(args, strings.Fields(offer)...))
 	}
-	if code != 0 && code != exit.Partial {
+	isOnlyWarned := args[0] == "follow" && code == exit.Finding && !strings.Contains(output, "BROKEN") // as a service, it would go on
+	if code != 0 && code != exit.Partial && !isOnlyWarned {
 		return &refusal{args[0], code, output}
 	}
 	if info, err := os.Stat(journal); err == nil && !info.IsDir() { // a command that changes nothing writes none, and follow a directory
