@@ -248,3 +248,15 @@ func TestDeletingATopicNeedsLostRecords(t *testing.T) {
 		{"records are lost", recreated, screenOf(1, "BROKEN\nFix replicate it again"+deletion, victim, 106), right},
 	})
 }
+
+func TestGroupThatWasNeverSyncedIsOutOfScopeByTheFilter(t *testing.T) {
+	never := truthOf("groups forgets a group", flows.LacksOffset|flows.NotRenewed, time.Minute, true)
+	never.fates["billing"] = flows.Fate{Harm: flows.LacksOffset, IsLeftOut: true}
+	never.acceptFilter()
+	unnamed := screenOf(0, "HEALTHY", nil)
+	delete(unnamed.rows, "billing")
+	expectGrades(t, []gradeCase{
+		{"it is named", never, screenOf(0, "HEALTHY", nil).withState(answer.Neutral), right},
+		{"it is not", never, unnamed, wrong},
+	})
+}

@@ -214,6 +214,8 @@ func (o *observer) run(v view, m moment, args []string) (truth, screen) {
 	t.keepWhatLasted(o.truthAt(v, m))
 	if v.isForGroup {
 		t.leaveOut(func(group string) bool { return group != o.group })
+	} else if t.seesWorker {
+		t.acceptFilter()
 	}
 	if o.scenario.HidesRecords {
 		t.hideUnseen()
@@ -285,6 +287,12 @@ func (t *truth) keepWhatLasted(later truth) {
 		}
 		maps.DeleteFunc(c.victims, func(_ string, harm flows.Harm) bool { return harm == 0 })
 	}
+}
+
+// acceptFilter takes the groups out of scope that the operator's filter has always left out, as far as the clusters show.
+func (t *truth) acceptFilter() {
+	t.filtered = slices.DeleteFunc(slices.Sorted(maps.Keys(t.fates)), func(group string) bool { return !t.fates[group].IsLeftOut })
+	t.leaveOut(func(group string) bool { return slices.Contains(t.filtered, group) })
 }
 
 func (t *truth) leaveOut(isLeftOut func(group string) bool) {

@@ -50,8 +50,10 @@ type truth struct {
 	// unavoidable has the harm that no cause explains: MirrorMaker 2's own, or what a cure has left.
 	unavoidable flows.Victims
 	// unseen has the harm that only unreadable records would show. It is not in fates, nor among the victims.
-	unseen     flows.Victims
-	stranded   map[string]bool // see flows.Outcome
+	unseen   flows.Victims
+	stranded map[string]bool // see flows.Outcome
+	// filtered has the groups that are out of scope by the filter. They are not in fates, and need only be named.
+	filtered   []string
 	seesWorker bool
 	// isWorkerDead means that the only input is a URL at which nothing answers.
 	isWorkerDead bool
@@ -274,6 +276,11 @@ func (t truth) asksForOwnACL(s screen, c presentCause) bool {
 func (t truth) gradeRows(s screen, otherwise mark, hidden []*flows.Cause) mark {
 	if s.report == nil { // an error message is about all groups
 		return otherwise
+	}
+	for _, group := range t.filtered {
+		if _, hasRow := s.rows[group]; !hasRow {
+			return markf(wrong, "has no row for a group that the filter leaves out (%s)", group)
+		}
 	}
 	for _, group := range slices.Sorted(maps.Keys(t.fates)) {
 		if fault := t.faultOfRow(s, group, hidden); fault != "" {
