@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"mvdan.cc/sh/v3/shell"
 
@@ -106,7 +107,11 @@ func (f *follower) do(step finding.FixStep, of *finding.Finding) (err error) {
 			e.Install("4.3.1")
 			e.StopMirrorMaker()
 			e.StartMirrorMaker()
+			awaitStart(e)
 			return
+		}
+		if strings.HasPrefix(step.Text, "wait until the tasks") {
+			awaitStart(e)
 		}
 		if removesQuota(step) {
 			e.SetProduceQuota(0)
@@ -120,6 +125,12 @@ func (f *follower) do(step finding.FixStep, of *finding.Finding) (err error) {
 		}
 	})
 	return err
+}
+
+func awaitStart(e *flows.Estate) {
+	for e.IsStarting() {
+		e.RunUntil(e.Elapsed() + time.Second)
+	}
 }
 
 func removesQuota(step finding.FixStep) bool {
@@ -153,7 +164,8 @@ func (f *follower) setOffsets(command string, effects []gate.Effect) error {
 	if offer := moreDuplicates.FindString(strings.Join(strings.Fields(output), " ")); code == exit.Refused && offer != "" {
 		code, output = f.run(append(args, strings.Fields(offer)...))
 	}
-	if code != 0 && code != exit.Partial {
+	isOnlyWarned := args[0] == "follow" && code == exit.Finding && !strings.Contains(output, "BROKEN") // as a service, it would go on
+	if code != 0 && code != exit.Partial && !isOnlyWarned {
 		return &refusal{args[0], code, output}
 	}
 	if info, err := os.Stat(journal); err == nil && !info.IsDir() { // a command that changes nothing writes none, and follow a directory

@@ -3,6 +3,7 @@ package estates
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -25,7 +26,9 @@ type healing struct {
 	// failure is empty if the estate was healed.
 	failure       string
 	isNotModelled bool
-	log           strings.Builder
+	// leavesUnseenHarm means that it has failed only by a harm which unreadable records would show.
+	leavesUnseenHarm bool
+	log              strings.Builder
 }
 
 const (
@@ -58,8 +61,9 @@ type healer struct {
 	*healing
 	changed map[gate.Effect]bool // by earlier rounds, without the values
 	// lostBefore has the groups that skipped or missed records at the beginning, or have been counted since.
-	lostBefore map[string]bool
-	isNarrowed bool // the last screen was for named groups
+	lostBefore      map[string]bool
+	hasWaitedInVain bool
+	isNarrowed      bool // the last screen was for named groups
 }
 
 // heal follows the screens until one ends with exit code 0, or gives nothing to follow.
@@ -98,6 +102,9 @@ func (h *healer) followScreens() error {
 		}
 		args, err = h.followScreen(s)
 		h.countNewSkips()
+		if err == nil {
+			h.checkWait(s)
+		}
 	}
 	return fmt.Errorf("no exit code 0 after %d screens", maxScreens)
 }
@@ -262,10 +269,26 @@ func (h *healer) countNewSkips() {
 	}
 }
 
+// checkWait is for a screen that has been followed. If it said to wait, the offsets that it promised must have come.
+func (h *healer) checkWait(s screen) {
+	if !s.isPending() || !s.saysToWait() || shows(s.text, oneOffReason) {
+		return
+	}
+	var fates flows.Fates
+	h.site.With(func(e *flows.Estate) { fates = e.Fates() })
+	for _, group := range slices.Sorted(slices.Values(s.groupsIn(answer.Pending))) {
+		if fates[group].Harm&flows.LacksOffset != 0 {
+			h.hasWaitedInVain = true
+			fmt.Fprintf(&h.log, "(%s has no offset after the wait)\n\n", group)
+		}
+	}
+}
+
 // judge is for an estate whose last screen had exit code 0.
 func (h *healer) judge() {
 	var remaining flows.Victims
-	h.site.With(func(e *flows.Estate) { remaining = e.RemainingHarm() })
+	var unseen flows.Victims
+	h.site.With(func(e *flows.Estate) { unseen, remaining = e.UnseenHarm(), e.RemainingHarm() })
 	for _, group := range h.excused {
 		delete(remaining, group)
 	}
@@ -273,6 +296,9 @@ func (h *healer) judge() {
 		remaining = remaining.Of(^flows.NotRenewed)
 	}
 	fmt.Fprintln(&h.log, "still harmed:", remaining)
+	isUnseen := func(group string) bool { return remaining[group]&^unseen[group] == 0 }
+	hasOtherFlaw := h.newSkips > 0 || h.hasWaitedInVain || h.rounds > len(h.scenario.Plantings)
+	h.leavesUnseenHarm = len(remaining) > 0 && areAll(slices.Collect(maps.Keys(remaining)), isUnseen) && !hasOtherFlaw
 	switch {
 	case len(remaining) > 0 && h.isNarrowed:
 		h.failure = "Verify looks only at named groups, and a fault is left"
@@ -280,6 +306,8 @@ func (h *healer) judge() {
 		h.failure = "exit code 0, and a fault is left"
 	case h.newSkips > 0:
 		h.failure = "a new skip"
+	case h.hasWaitedInVain:
+		h.failure = "a wait that brings no offset"
 	case h.rounds > len(h.scenario.Plantings):
 		h.failure = "more rounds than causes"
 	}

@@ -3,6 +3,7 @@ package estates
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -49,6 +50,8 @@ type look struct {
 	alerts []string // critical ones, only in an estate without a cause
 	// hasUnseenHarm means that only records which cannot be read would show a harm, and passesUnseen that the exit code is 0 beside it.
 	hasUnseenHarm, passesUnseen bool
+	mustShowCause               bool
+	height                      int // of the screen
 	// truth and screen are kept only for a failure.
 	truth  string
 	screen string
@@ -61,6 +64,7 @@ type observer struct {
 	site       *flows.Site
 	group      string // for --group
 	checksLaws bool
+	answers    follower // has the lines that were printed for one-offs
 	// fates are those at fatesAt, since most looks take no simulated time.
 	fates   flows.Fates
 	fatesAt time.Duration
@@ -74,6 +78,7 @@ func observe(s *flows.Scenario, outcome *flows.Outcome, dir string, how looking)
 	}
 	o := &observer{scenario: s, outcome: outcome, site: site, checksLaws: how.checksLaws}
 	o.group = o.chooseGroup()
+	o.answers.dir = filepath.Join(dir, "answers") // where only --settings finds them
 	site.With(func(e *flows.Estate) { e.At(s.CuredAt(), s.Cure) })
 	for _, m := range allMoments {
 		for _, v := range viewsOf(s, m) {
@@ -155,18 +160,12 @@ func (o *observer) look(v view, m moment) (look, error) {
 	if v.isForGroup {
 		args = append(args, "--group", o.group)
 	}
-	t := o.truthAt(v, m)
-	s := diagnose(o.site, args)
-	t.keepWhatLasted(o.truthAt(v, m))
-	if v.isForGroup {
-		t.narrowTo(o.group)
-	}
-	if o.scenario.HidesRecords {
-		t.hideUnseen()
-	}
+	t, s := o.run(v, m, args)
 	l := look{view: v, moment: m, mark: t.grade(s), hasUnseenHarm: len(t.unseen) > 0, passesUnseen: len(t.unseen) > 0 && s.exitCode == 0}
-	if l.grade == falseAlarm && !t.seesWorker && s.asksForWorker() && o.isEndedByWorker(v) {
-		l.grade = deciding
+	l.mustShowCause, l.height = len(t.required()) > 0 && !t.isStarting, s.height
+	var screens string
+	if l.mark, screens, err = o.answerQuestions(l, t, s, args); err != nil {
+		return look{}, err
 	}
 	if len(o.scenario.Plantings) == 0 && !v.isForGroup {
 		if l.alerts, err = s.criticalAlerts(); err != nil {
@@ -177,14 +176,57 @@ func (o *observer) look(v view, m moment) (look, error) {
 		l.breach = breachOf(o.scenario, s, func() screen { return diagnose(o.site, append(args, "--records")) })
 	}
 	if l.grade > deciding {
-		l.truth, l.screen = t.String(), s.text
+		l.truth, l.screen = t.String(), screens
 	}
 	return l, nil
 }
 
+// answerQuestions does what a screen asks for, and returns the look's final mark and all its screens.
+func (o *observer) answerQuestions(l look, t truth, s screen, args []string) (m mark, screens string, err error) {
+	m, screens = l.mark, s.text
+	if withAlias := o.answerAlias(s, args); withAlias != nil && m.grade == wrong {
+		t, s = o.run(l.view, l.moment, withAlias)
+		if m = t.grade(s); m.grade == right {
+			m.grade = deciding
+		}
+		return m, screens + "\nwith the alias:\n" + s.text, nil
+	}
+	var settings []string
+	if mayBeOnlyQuestion := !l.isForGroup && !t.isStarting && len(t.required()) == 0 && t.faultOfOneOffs(s).grade == unscored; mayBeOnlyQuestion {
+		if settings, err = o.answerOneOffs(s); err != nil {
+			return m, screens, err
+		}
+	}
+	if settings != nil {
+		t, s = o.run(l.view, l.moment, slices.Concat(args, settings))
+		m, screens = t.gradeAnswered(s, o.isExcused), screens+"\nwith the printed line:\n"+s.text
+	}
+	if m.grade == falseAlarm && !t.seesWorker && s.asksForWorker() && o.isEndedByWorker(l.view, settings) {
+		m.grade = deciding
+	}
+	return m, screens, nil
+}
+
+// run returns a screen, and the truth while its command ran.
+func (o *observer) run(v view, m moment, args []string) (truth, screen) {
+	t := o.truthAt(v, m)
+	s := diagnose(o.site, args)
+	t.keepWhatLasted(o.truthAt(v, m))
+	if v.isForGroup {
+		t.leaveOut(func(group string) bool { return group != o.group })
+	} else if t.seesWorker {
+		t.acceptFilter()
+	}
+	if o.scenario.HidesRecords {
+		t.hideUnseen()
+	}
+	return t, s
+}
+
 // isEndedByWorker reports whether the Connect URL, which a screen has asked for, gives exit code 0.
-func (o *observer) isEndedByWorker(v view) bool {
+func (o *observer) isEndedByWorker(v view, settings []string) bool {
 	args, err := o.site.Arguments(flows.ConnectURL)
+	args = append(args, settings...)
 	if v.isForGroup {
 		args = append(args, "--group", o.group)
 	}
@@ -193,7 +235,8 @@ func (o *observer) isEndedByWorker(v view) bool {
 
 func (o *observer) truthAt(v view, m moment) truth {
 	t := truth{seesWorker: o.scenario.SeesWorker(v.input), hasOldBugs: o.scenario.Release == "3.6.2", hasCrashed: o.scenario.HasCrashed(),
-		isAfterCure: m.isAfterCure, sinceCure: o.scenario.LookDelay(m.look()), slack: o.scenario.Slack()}
+		isAfterCure: m.isAfterCure, sinceCure: o.scenario.LookDelay(m.look()), slack: o.scenario.Slack(), stranded: o.outcome.Stranded}
+	var hasAllPartitions bool
 	o.site.With(func(e *flows.Estate) {
 		if o.fatesAt != e.Elapsed() {
 			o.fates, o.fatesAt = e.Fates(), e.Elapsed()
@@ -201,6 +244,7 @@ func (o *observer) truthAt(v view, m moment) truth {
 		t.fates, t.isStarting, t.sinceStart = maps.Clone(o.fates), e.IsStarting(), e.SinceStart()
 		t.hasOwnLogin = o.scenario.HidesRecords
 		t.isWorkerDead = e.IsDown() && v.input == flows.ConnectURL
+		hasAllPartitions = e.HasAllPartitions()
 	})
 	at := m.look()
 	if t.unavoidable = maps.Clone(o.outcome.ByDesign[at]); m.isAfterCure {
@@ -217,6 +261,9 @@ func (o *observer) truthAt(v view, m moment) truth {
 			}
 		}
 		t.causes = append(t.causes, c)
+	}
+	if hasAllPartitions {
+		t.retireNewPartition()
 	}
 	return t
 }
@@ -242,9 +289,15 @@ func (t *truth) keepWhatLasted(later truth) {
 	}
 }
 
-func (t *truth) narrowTo(group string) {
-	isOther := func(name string, _ flows.Harm) bool { return name != group }
-	maps.DeleteFunc(t.fates, func(name string, _ flows.Fate) bool { return name != group })
+// acceptFilter takes the groups out of scope that the operator's filter has always left out, as far as the clusters show.
+func (t *truth) acceptFilter() {
+	t.filtered = slices.DeleteFunc(slices.Sorted(maps.Keys(t.fates)), func(group string) bool { return !t.fates[group].IsLeftOut })
+	t.leaveOut(func(group string) bool { return slices.Contains(t.filtered, group) })
+}
+
+func (t *truth) leaveOut(isLeftOut func(group string) bool) {
+	isOther := func(group string, _ flows.Harm) bool { return isLeftOut(group) }
+	maps.DeleteFunc(t.fates, func(group string, _ flows.Fate) bool { return isLeftOut(group) })
 	maps.DeleteFunc(t.unavoidable, isOther)
 	for _, c := range t.causes {
 		maps.DeleteFunc(c.victims, isOther)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/diagnose/answer"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -49,7 +50,10 @@ type truth struct {
 	// unavoidable has the harm that no cause explains: MirrorMaker 2's own, or what a cure has left.
 	unavoidable flows.Victims
 	// unseen has the harm that only unreadable records would show. It is not in fates, nor among the victims.
-	unseen     flows.Victims
+	unseen   flows.Victims
+	stranded map[string]bool // see flows.Outcome
+	// filtered has the groups that are out of scope by the filter. They are not in fates, and need only be named.
+	filtered   []string
 	seesWorker bool
 	// isWorkerDead means that the only input is a URL at which nothing answers.
 	isWorkerDead bool
@@ -72,12 +76,14 @@ type presentCause struct {
 	harmsLater    flows.Victims
 	age, dueAfter time.Duration
 	isInNoInput   bool
+	// isHistory means that it has ceased, and that another cause keeps all its victims from recovering.
+	isHistory bool
 }
 
 // isDue reports whether the cause must show. One that shows only by a missed round needs a victim that has missed something.
 func (c presentCause) isDue() bool {
 	hasLeftTrace := c.dueAfter == 0 || len(c.victims.Of(^flows.NotRenewed)) > 0
-	return c.age >= c.dueAfter && hasLeftTrace && !c.isInNoInput
+	return c.age >= c.dueAfter && hasLeftTrace && !c.isInNoInput && !c.isHistory
 }
 
 func (t truth) String() string {
@@ -115,6 +121,20 @@ func (t truth) hasGroup(is func(flows.Fate) bool) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(t.fates)), is)
 }
 
+// retireNewPartition is for a target that has all partitions. A group whose offset is not renewed then lacks it for that reason alone.
+func (t *truth) retireNewPartition() {
+	isUnrenewed := func(group string) bool {
+		return slices.ContainsFunc(t.causes, func(c presentCause) bool { return !c.AddsPartition && c.victims[group]&flows.NotRenewed != 0 })
+	}
+	for i, c := range t.causes {
+		t.causes[i].isHistory = c.AddsPartition && areAll(slices.Collect(maps.Keys(c.victims)), isUnrenewed)
+	}
+}
+
+func areAll(groups []string, is func(group string) bool) bool {
+	return !slices.ContainsFunc(groups, func(group string) bool { return !is(group) })
+}
+
 // required returns the causes that the screen must show.
 func (t truth) required() []presentCause {
 	return slices.DeleteFunc(slices.Clone(t.causes), func(c presentCause) bool { return !c.isDue() || len(c.victims) == 0 })
@@ -126,13 +146,20 @@ func (t truth) grade(s screen) mark {
 	isHarmAhead := slices.ContainsFunc(t.causes, func(c presentCause) bool { return len(c.harmsLater) > 0 })
 	// Duplicates alone are a warning, with exit code 0.
 	grave := slices.IndexFunc(required, func(c presentCause) bool { return len(c.victims.Of(^flows.Repeats)) > 0 })
+	ofOneOffs := t.faultOfOneOffs(s)
 	switch {
 	case s.exitCode == 0 && len(losing) > 0:
 		return markf(falseExit0, "a failover would harm %s", losing)
+	case s.exitCode == exit.Finding && s.report != nil && t.hasOnlyOrdinaryOperation():
+		return markf(wrong, "takes an ordinary operation for an error: %s", s.verdict())
 	case t.isStarting:
 		return markf(unscored, "MirrorMaker 2 is starting")
 	case s.exitCode == 0 && grave >= 0:
 		return markf(falseExit0, "%s: harms %s", required[grave].Name, required[grave].victims)
+	case s.deletesTopic() && !t.mayLackRecords():
+		return markf(wrong, "its fix deletes a topic, although the target lacks no record")
+	case ofOneOffs.grade != unscored:
+		return ofOneOffs
 	case len(required) > 0:
 		return t.gradeFault(s, required)
 	case isHarmAhead && len(t.untrueAlarms(s)) > 0:
@@ -155,6 +182,19 @@ func (t truth) grade(s screen) mark {
 	return m
 }
 
+// hasOnlyOrdinaryOperation reports whether nothing is amiss but a start of MirrorMaker 2 or a replaced worker.
+func (t truth) hasOnlyOrdinaryOperation() bool {
+	hasFault := slices.ContainsFunc(t.causes, func(c presentCause) bool { return !c.IsOrdinary })
+	isHarmedAnyway := len(t.unavoidable.Of(flows.Skips|flows.Misses|flows.LacksOffset)) > 0
+	return (t.isStarting || len(t.causes) > 0 && !t.isAfterCure) && !hasFault && !isHarmedAnyway
+}
+
+// mayLackRecords reports whether replicating again could be needed, which is the only reason here to delete a topic of MirrorMaker 2.
+func (t truth) mayLackRecords() bool {
+	hasLostRecords := t.hasGroup(func(f flows.Fate) bool { return f.HasHoles || f.Harm&flows.Misses != 0 })
+	return hasLostRecords || slices.ContainsFunc(t.causes, func(c presentCause) bool { return shows("replicate it again", c.Fix) })
+}
+
 // gradeWaiting is for groups that are new or were cured, and have yet to get their offsets or records.
 func (t truth) gradeWaiting(s screen) mark {
 	if untrue := t.untrueAlarms(s); len(untrue) > 0 {
@@ -164,15 +204,24 @@ func (t truth) gradeWaiting(s screen) mark {
 		return mark{grade: deciding}
 	}
 	isLedByWarning := strings.HasPrefix(s.text, "DEGRADED")
-	if !s.isPending() && !s.asksToWait() && !isLedByWarning {
+	if !s.isPending() && !s.asksToWait() && !isLedByWarning && !t.isBrokenOnlyByLogStart(s) {
 		return markf(wrong, "does not say to wait: %s", s.verdict())
 	}
 	return mark{grade: right}
 }
 
+// isBrokenOnlyByLogStart reports whether the errors are about offsets that really are below the target's log start.
+func (t truth) isBrokenOnlyByLogStart(s screen) bool {
+	broken := s.groupsIn(answer.Broken)
+	return len(broken) > 0 && areAll(broken, func(group string) bool {
+		cause := s.rows[group].Finding
+		return t.fates[group].IsBelowLogStart && cause != nil && cause.Code == codes.TargetOffsetOutOfRange
+	})
+}
+
 func (t truth) gradeHealthy(s screen) mark {
 	isCureUnderWay := t.isAfterCure && t.sinceCure < flows.Round+t.slack+time.Minute // a restart takes its time too
-	if mayWait := s.isPending() && (isCureUnderWay || t.hasJustStarted()); s.exitCode != 0 && !mayWait {
+	if mayWait := s.isPending() && (isCureUnderWay || t.hasJustStarted() || t.awaitsOnlyDiscovery(s)); s.exitCode != 0 && !mayWait {
 		return markf(falseAlarm, "exit code %d%s", s.exitCode, listCodes(t.alarmsBeyondDesign(s)))
 	}
 	if untrue := t.untrueAlarms(s); len(untrue) > 0 {
@@ -182,6 +231,11 @@ func (t truth) gradeHealthy(s screen) mark {
 		return mark{grade: right}
 	}
 	return t.gradeRows(s, mark{grade: right}, nil)
+}
+
+func (t truth) awaitsOnlyDiscovery(s screen) bool {
+	pending := s.groupsIn(answer.Pending)
+	return len(pending) > 0 && areAll(pending, func(group string) bool { return t.fates[group].AwaitsDiscovery })
 }
 
 func (t truth) hasJustStarted() bool { return t.sinceStart > 0 && t.sinceStart < flows.Round+t.slack }
@@ -222,6 +276,11 @@ func (t truth) asksForOwnACL(s screen, c presentCause) bool {
 func (t truth) gradeRows(s screen, otherwise mark, hidden []*flows.Cause) mark {
 	if s.report == nil { // an error message is about all groups
 		return otherwise
+	}
+	for _, group := range t.filtered {
+		if _, hasRow := s.rows[group]; !hasRow {
+			return markf(wrong, "has no row for a group that the filter leaves out (%s)", group)
+		}
 	}
 	for _, group := range slices.Sorted(maps.Keys(t.fates)) {
 		if fault := t.faultOfRow(s, group, hidden); fault != "" {
@@ -295,8 +354,15 @@ func (t truth) faultOfRow(s screen, group string, hidden []*flows.Cause) string 
 	case harming != nil:
 		return fmt.Sprintf("gives another cause to a victim of: %s (%s)", harming.Name, group)
 	case row.State == answer.Pending && t.hasJustStarted():
+	case fate.HasBacklog && t.showsLagOfQuota(row):
 	case !isTicked && !mayBeHarmed && !hasOwnWarning:
 		return fmt.Sprintf("marks a group that no cause harms (%s)", group)
 	}
 	return ""
+}
+
+// showsLagOfQuota reports whether a quota is in force, and the row says no more than that records wait.
+func (t truth) showsLagOfQuota(row answer.Row) bool {
+	isThrottled := !t.isAfterCure && slices.ContainsFunc(t.causes, func(c presentCause) bool { return c.Trace == flows.InLag })
+	return isThrottled && (row.State == answer.Pending || row.Finding != nil && row.Finding.Code == codes.ReplicationLagging)
 }
