@@ -120,6 +120,9 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	if mayNeedNoOffset := cause != nil && cause.Code == codes.OffsetBeforeOldestSync && cause.Kind == finding.KindQuestion; mayNeedNoOffset {
 		row.Harm = IsUndecided
 	}
+	if runsOnBothClusters(cause) && !g.Moved {
+		row.Harm = min(row.Harm, HasStopped)
+	}
 	row.isAtRisk = isAtRisk(g, cause)
 	row.isStoppedByFinding = g.IsStopped && cause != nil && isOfWholeFlow(cause)
 	if isStopped || row.isStoppedByFinding {

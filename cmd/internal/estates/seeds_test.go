@@ -78,6 +78,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 4 * time.Minute, exitCode: 1, has: `1\. grant mm2doctor Read.* 2\. list the missing records`},
 		{rule: "a rewind has its command although there is no checkpoint connector", scenario: flows.Draw(1000279),
 			delay: 3 * time.Minute, exitCode: 1, has: `--group warehouse.* --allow-rewind --apply`},
+		{rule: "a group that runs on both clusters comes before a one-off", scenario: flows.DrawWithPast(1200014),
+			delay: 4 * time.Minute, exitCode: 3, has: `^DEGRADED a->b: [^(]*\(MM2D-30[28]\)`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
