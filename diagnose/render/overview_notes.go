@@ -24,7 +24,8 @@ func (p *printer) sayNotes(s *statements) {
 		}
 	}
 	cautions := p.report.Summary.Cautions
-	if p.opts.Verbose || p.report.Summary.Verdict != finding.VerdictBroken { // otherwise nothing is promised that they could limit
+	asksForFix := p.report.Summary.Verdict == finding.VerdictBroken || p.answer.Lead != nil && p.answer.HasGroupAtRisk()
+	if p.opts.Verbose || !asksForFix { // otherwise nothing is promised that they could limit
 		cautions = slices.Concat(cautions, p.report.Summary.Reservations)
 	}
 	for _, caution := range cautions { // none begins with a name

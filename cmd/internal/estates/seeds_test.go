@@ -80,6 +80,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 3 * time.Minute, exitCode: 1, has: `--group warehouse.* --allow-rewind --apply`},
 		{rule: "a group that runs on both clusters comes before a one-off", scenario: flows.DrawWithPast(1200014),
 			delay: 4 * time.Minute, exitCode: 3, has: `^DEGRADED a->b: [^(]*\(MM2D-30[28]\)`},
+		{rule: "reservations are left to a screen that promises something", scenario: flows.DrawWithPast(1200027),
+			delay: 4 * time.Minute, exitCode: 3, has: "MM2D-302", lacks: "Records in doubt"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
