@@ -82,6 +82,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 4 * time.Minute, exitCode: 3, has: `^DEGRADED a->b: [^(]*\(MM2D-30[28]\)`},
 		{rule: "reservations are left to a screen that promises something", scenario: flows.DrawWithPast(1200027),
 			delay: 4 * time.Minute, exitCode: 3, has: "MM2D-302", lacks: "Records in doubt"},
+		{rule: "a lost checkpoint explains an idle group's duplicates", scenario: flows.DrawWithPast(4),
+			delay: 9 * time.Minute, isCured: true, group: "reports", exitCode: 0, has: `MM2D-402.*--apply`, lacks: "MM2D-408"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -38,7 +38,7 @@ func findManyDuplicates(row flow.GroupPartition) check.Problem {
 	}
 	p.parts = outcome.SplitDuplicates(row)
 	p.reason = reasonForDuplicates(row, p.parts, p.excess)
-	isExplained := p.reason == heldOffset || p.reason != unknownReason && p.parts.Total() > row.Flow.Model.MaxDuplicates()
+	isExplained := p.reason == heldOffset || row.Checkpoint().Absent() || p.reason != unknownReason && p.parts.Total() > row.Flow.Model.MaxDuplicates()
 	if isOnlyPossible := p.excess == outcome.OverLimit && !isProved; isOnlyPossible && !isExplained {
 		return nil // MM2D-408
 	}
