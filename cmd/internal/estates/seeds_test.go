@@ -84,6 +84,10 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 4 * time.Minute, exitCode: 3, has: "MM2D-302", lacks: "Records in doubt"},
 		{rule: "a lost checkpoint explains an idle group's duplicates", scenario: flows.DrawWithPast(4),
 			delay: 9 * time.Minute, isCured: true, group: "reports", exitCode: 0, has: `MM2D-402.*--apply`, lacks: "MM2D-408"},
+		{rule: "wrong converters have their fix beside another cause", scenario: flows.DrawWithPast(1100134),
+			delay: 245 * time.Second, exitCode: 3, has: `"key.converter": "org.apache.kafka.connect.converters.ByteArrayConverter"`},
+		{rule: "converters that have just been mended are pending", scenario: flows.DrawWithPast(1200148),
+			delay: 31 * time.Second, isCured: true, exitCode: 3, has: "^PENDING", lacks: "MM2D-210"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

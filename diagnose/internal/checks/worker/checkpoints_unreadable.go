@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -145,6 +146,9 @@ func (p wrongConverters) Finding() *finding.Finding {
 		fd.Cause += fmt.Sprintf("; %s records of %s on %s cannot be read. Offset syncs stay readable, because the "+
 			"task writes them with its own producer", finding.FormatCount(c.BadCount), c.Topic, f.Target)
 	}
+	if first.connector == flow.CheckpointConnectorClass {
+		fd.Kind = KindFreezesAllGroups
+	}
 	if p.faults[len(p.faults)-1].connector == flow.SourceConnectorClass {
 		fd.Severity = finding.Error
 		fd.Consequence = "Keys and values of replicated records are re-encoded: consumers that fail over to " +
@@ -218,7 +222,13 @@ func (p undecodableRecords) Finding() *finding.Finding {
 		fd.Cause = fmt.Sprintf("%s on %s ends with %s that cannot be read as a checkpoint. The connector's converters are right, "+
 			"so they come from earlier settings or from another producer", c.Topic, f.Target, finding.CountWithNoun(int(c.BadCount), "record"))
 		fd.Consequence = "MirrorMaker 2 and Kafka's MirrorClient skip them."
+		if standing.JobsOf(f).Checkpoints.IsStarting { // with the new settings
+			fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		}
 		return fd
+	}
+	if inheritsConverter(f) {
+		fd.Kind = KindFreezesAllGroups
 	}
 	fd.Cause = fmt.Sprintf("%s on %s contains %s that cannot be read as a checkpoint. Such records come from "+
 		"another producer, or from a converter other than ByteArrayConverter",
