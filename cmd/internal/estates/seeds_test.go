@@ -88,6 +88,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 245 * time.Second, exitCode: 3, has: `"key.converter": "org.apache.kafka.connect.converters.ByteArrayConverter"`},
 		{rule: "converters that have just been mended are pending", scenario: flows.DrawWithPast(1200148),
 			delay: 31 * time.Second, isCured: true, exitCode: 3, has: "^PENDING", lacks: "MM2D-210"},
+		{rule: "unread markers near the end of a topic do not mark a running group", scenario: flows.DrawWithPast(1200110),
+			delay: 48 * time.Second, input: flows.TwoAddresses, exitCode: 1, has: "topic orders were dropped", lacks: `MM2D-123 \(fraud`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -50,6 +50,11 @@ func findDroppedRecords(row flow.GroupPartition) check.Problem {
 	if p.lost == nil && (!canDrop || row.IsSourceCompacted() != tristate.No) {
 		return nil
 	}
+	// A transactional topic always has such holes near its end, and a running group is about to pass them.
+	hasTransactions := row.HoleExcuse() == loss.Markers || row.HoleExcuse() == loss.Aborts
+	if fitsMarkers := hasTransactions && !slices.ContainsFunc(holes, loss.Hole.ExceedsMarkers); p.lost == nil && fitsMarkers && row.IsRunningOnSource() {
+		return nil
+	}
 	if len(holes) > 0 {
 		certain := func(h loss.Hole) int64 { return h.MissingFrom(row.SourceOffset().OrZero(), row.HoleExcuse()).Min }
 		p.largest = slices.MaxFunc(holes, func(a, b loss.Hole) int {
