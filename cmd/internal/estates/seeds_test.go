@@ -90,6 +90,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 31 * time.Second, isCured: true, exitCode: 3, has: "^PENDING", lacks: "MM2D-210"},
 		{rule: "unread markers near the end of a topic do not mark a running group", scenario: flows.DrawWithPast(1200110),
 			delay: 48 * time.Second, input: flows.TwoAddresses, exitCode: 1, has: "topic orders were dropped", lacks: `MM2D-123 \(fraud`},
+		{rule: "a restart of the tasks does not excuse a missing checkpoints topic", scenario: flows.DrawWithPast(1200046),
+			delay: 217 * time.Second, exitCode: 1, has: "MM2D-201", lacks: "Wait"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

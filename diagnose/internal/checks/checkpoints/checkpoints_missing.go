@@ -27,7 +27,10 @@ func findMissingCheckpointsTopic(f *flow.Flow) check.Problem {
 	if !f.CheckpointSummary.Absent() || countEligibleGroups(f) == 0 {
 		return nil
 	}
-	if f.ConnectorJustStarted(flow.CheckpointConnectorClass) || activity.IsBeingEnabled(f) || activity.IsInFirstStart(f) {
+	// A new group restarts only the tasks, which do not create the topic. Offsets on the target show that the connector is not new.
+	hasTargetOffset := func(row flow.GroupPartition) bool { return row.TargetOffset().Known() }
+	isNewConnector := f.ConnectorJustStarted(flow.CheckpointConnectorClass) && !slices.ContainsFunc(f.GroupPartitions, hasTargetOffset)
+	if isNewConnector || activity.IsBeingEnabled(f) || activity.IsInFirstStart(f) {
 		return nil
 	}
 	return missingCheckpointsTopic{f}
