@@ -92,6 +92,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 48 * time.Second, input: flows.TwoAddresses, exitCode: 1, has: "topic orders were dropped", lacks: `MM2D-123 \(fraud`},
 		{rule: "a restart of the tasks does not excuse a missing checkpoints topic", scenario: flows.DrawWithPast(1200046),
 			delay: 217 * time.Second, exitCode: 1, has: "MM2D-201", lacks: "Wait"},
+		{rule: "checkpoints that name no existing topic are not deleted", scenario: flows.DrawWithPast(1200049),
+			delay: 20 * time.Second, exitCode: 1, has: `MM2D-209.*IdentityReplicationPolicy`, lacks: "destroys data"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

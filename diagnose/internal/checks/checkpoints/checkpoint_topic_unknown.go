@@ -256,12 +256,24 @@ func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 		}
 	}
 	text := "Give the checkpoint connector the policy that produces the existing topic names."
-	if len(p.missing) > 0 && !stillNamesExistingTopic(f, p.missing) && !slices.ContainsFunc(p.missing, p.lacksReplica) {
+	areCommitsFailing := len(p.missing) > 0 && !stillNamesExistingTopic(f, p.missing) && !slices.ContainsFunc(p.missing, p.lacksReplica)
+	if areCommitsFailing || p.conflict.targetTopicsDiffer && !mayMisnameExistingTopic(f) {
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), setPolicy)
 	}
 	text += " Then delete the wrong checkpoints, which a task would load and commit again."
 	steps := append([]repair.Step{setPolicy}, recreateCheckpointsTopicSteps(f)...)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+// mayMisnameExistingTopic reports whether the checkpoint connector's policy gives a source topic the name of another topic on the target.
+func mayMisnameExistingTopic(f *flow.Flow) bool {
+	ofRecords, _ := f.PolicyOf(flow.SourceConnectorClass)
+	ofCheckpoints, _ := f.PolicyOf(flow.CheckpointConnectorClass)
+	return !f.Src.Topics.Known() || !f.Dst.Topics.Known() || slices.ContainsFunc(f.Src.Topics.OrZero(), func(t snapshot.Topic) bool {
+		name := ofCheckpoints.TargetTopicName(f.Source, t.Name)
+		isMisnamed := !f.IsKafkaOrMM2InternalTopic(t.Name) && name != ofRecords.TargetTopicName(f.Source, t.Name)
+		return isMisnamed && f.Dst.Topic(name) != nil
+	})
 }
 
 func (p misnamedCheckpoints) lacksReplica(t missingTopic) bool {
