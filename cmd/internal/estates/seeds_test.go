@@ -94,6 +94,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 217 * time.Second, exitCode: 1, has: "MM2D-201", lacks: "Wait"},
 		{rule: "checkpoints that name no existing topic are not deleted", scenario: flows.DrawWithPast(1200049),
 			delay: 20 * time.Second, exitCode: 1, has: `MM2D-209.*IdentityReplicationPolicy`, lacks: "destroys data"},
+		{rule: "no wait gives a stopped group its first offset on 3.6.2", scenario: flows.DrawWithPast(1200192),
+			delay: 25 * time.Second, exitCode: 3, has: `smoke-test gets no offset on b, and may need none`, lacks: "Wait"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

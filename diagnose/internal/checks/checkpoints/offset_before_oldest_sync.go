@@ -43,6 +43,9 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	if !row.SyncSummary().Known() || sourceOffset < 0 {
 		return nil
 	}
+	if isOneOffBehindNextTask(row) {
+		return oneOffGroup{row, &row.SyncSummary().OrZero().Newest}
+	}
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
 	if !translation.Known {
 		return cmp.Or(findProbablyFrozenOffset(row), findGroupBehindTask(row))

@@ -28,6 +28,14 @@ func isOneOffWithoutFault(row flow.GroupPartition) bool {
 	return isCompacted || losesSyncsAtRestart || syncs.LastRewind != nil && offset < syncs.LastRewind.After.Upstream
 }
 
+// isOneOffBehindNextTask reports whether waiting for a stopped group to be discovered is in vain. That restarts the checkpoint tasks,
+// which then translate nothing below the newest offset sync (KAFKA-15905).
+func isOneOffBehindNextTask(row flow.GroupPartition) bool {
+	awaitsDiscovery := row.Flow.PossibleReleases().LoseSyncsAtRestart() && !row.IsAssignedToCheckpointTask().ValueOr(true)
+	isInLog := row.SourceOffset().OrZero() >= row.SourcePartition().OrZero().Start.OrZero()
+	return awaitsDiscovery && isInLog && row.SourceOffset().OrZero() < row.SyncSummary().OrZero().Newest.Upstream && isOneOffWithoutFault(row)
+}
+
 // oneOffGroup is a group that gets no offset, and that somebody may have made to look at a few records.
 type oneOffGroup struct {
 	row        flow.GroupPartition
