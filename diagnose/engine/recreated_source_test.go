@@ -46,7 +46,7 @@ func TestRecreatedSourceIsFoundAfterRetention(t *testing.T) {
 		change func(*snapshot.Snapshot)
 		want   string
 	}{
-		"as recorded":                    {func(*snapshot.Snapshot) {}, "broken 300 to 800"},
+		"as recorded":                    {func(*snapshot.Snapshot) {}, "broken 300 to 502"},
 		"the replica is dated ahead too": {func(s *snapshot.Snapshot) { s.Flows[0].LateFirstRecords[0].FirstAsNew = 100 }, "healthy"},
 		"the first record is dated after the snapshot": {func(s *snapshot.Snapshot) {
 			s.Flows[0].LateFirstRecords[0].OnSource = s.TakenAt + 50*flows.Minute

@@ -81,10 +81,7 @@ func (c *collector) findOnTarget(ctx context.Context, f *snapshot.Flow, onSource
 		query.Timestamp = first.Timestamp
 		ofFirstAsNew = append(ofFirstAsNew, query)
 	}
-	var asNew []wire.ListedOffset
-	if slices.ContainsFunc(onSource, func(first wire.ListedOffset) bool { return first.Offset > 0 }) {
-		asNew = dst.Client.ListOffsets(ctx, ofFirstAsNew)
-	}
+	asNew := dst.Client.ListOffsets(ctx, ofFirstAsNew)
 	for i, first := range dst.Client.ListOffsets(ctx, ofFirst) {
 		source := onSource[i]
 		if first.Err != nil || first.Timestamp <= 0 || source.Offset > 0 && asNew[i].Err != nil {
@@ -94,7 +91,7 @@ func (c *collector) findOnTarget(ctx context.Context, f *snapshot.Flow, onSource
 			Topic: source.Topic, Partition: source.Partition, OnSource: source.Timestamp, OnTarget: first.Timestamp, Offset: source.Offset,
 		}
 		switch {
-		case source.Offset == 0:
+		case asNew[i].Err != nil:
 		case asNew[i].Offset < 0:
 			times.FirstAsNew = dst.partition(first.Topic, first.Partition).End.OrZero()
 		default:

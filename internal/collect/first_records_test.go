@@ -28,7 +28,7 @@ func TestOnlyAFirstRecordNewerThanItsOffsetSyncIsStored(t *testing.T) {
 		}
 		a.topic(f.SyncsTopic, 1, syncs...)
 		s := run(t, []snapshot.Flow{f}, a.open("a", "", nil), b.open("b", "", nil))
-		want := []snapshot.FirstRecordTimes{{Topic: "recreated", OnSource: after.UnixMilli(), OnTarget: before.UnixMilli()}}
+		want := []snapshot.FirstRecordTimes{{Topic: "recreated", OnSource: after.UnixMilli(), OnTarget: before.UnixMilli(), FirstAsNew: 1}}
 		if got := s.Flows[0].LateFirstRecords; !slices.Equal(got, want) {
 			t.Errorf("%+v, want %+v", got, want)
 		}

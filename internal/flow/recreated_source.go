@@ -143,9 +143,10 @@ func findLateStart(row GroupPartition) *LateStart {
 	syncs := row.SyncSummary().OrZero()
 	r := &LateStart{FirstRecordTimes: *first, MaxStart: row.SourcePartition().OrZero().End.OrZero()}
 	for _, sync := range SyncsSinceLastRewind(syncs) {
+		isOfNewRecord := first.FirstAsNew > 0 && sync.Downstream >= first.FirstAsNew
 		if sync.Time < first.OnSource {
 			r.MinStart = max(r.MinStart, sync.Upstream+1)
-		} else if sync.Time > first.OnSource+f.OffsetFlushDeadlineMs() { // an earlier one may have been queued
+		} else if isOfNewRecord || sync.Time > first.OnSource+f.OffsetFlushDeadlineMs() { // an earlier one may have been queued
 			r.MaxStart = min(r.MaxStart, sync.Upstream)
 		}
 	}

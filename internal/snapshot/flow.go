@@ -155,7 +155,7 @@ type FirstRecordTimes struct {
 	OnSource  int64  `json:"onSource"`
 	OnTarget  int64  `json:"onTarget"`
 	// Offset is that of the source's first record. FirstAsNew is the offset of the target's first record that is at least as
-	// new, or else its log end offset. A late first record at offset 0 has none.
+	// new, or else its log end offset. A late first record at offset 0 may have none.
 	Offset     int64 `json:"offset,omitempty"`
 	FirstAsNew int64 `json:"firstAsNew,omitempty"`
 }

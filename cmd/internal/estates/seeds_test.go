@@ -74,8 +74,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 47 * time.Second, exitCode: 0, has: `MM2D-409\).* WARN [a-z, ]*payouts`, lacks: "MM2D-106"},
 		{rule: "a short retention is one cause", scenario: flows.DrawWithPast(1100038),
 			delay: 22 * time.Second, exitCode: 1, has: `retention.ms=604800000`, lacks: "--reset-offsets"},
-		{rule: "compare is not advised without the right to read", scenario: flows.DrawWithPast(1100151),
-			delay: 4 * time.Minute, exitCode: 1, has: `1\. grant mm2doctor Read.* 2\. list the missing records`},
+		{rule: "compare is not advised without the right to read", scenario: flows.DrawWithPast(1200021),
+			delay: 4 * time.Minute, group: "payouts", exitCode: 3, has: `1\. grant mm2doctor Read.* 2\. list the missing records`},
 		{rule: "a rewind has its command although there is no checkpoint connector", scenario: flows.Draw(1000279),
 			delay: 3 * time.Minute, exitCode: 1, has: `--group warehouse.* --allow-rewind --apply`},
 		{rule: "a group that runs on both clusters comes before a one-off", scenario: flows.DrawWithPast(1200014),
@@ -96,6 +96,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 20 * time.Second, exitCode: 1, has: `MM2D-209.*IdentityReplicationPolicy`, lacks: "destroys data"},
 		{rule: "no wait gives a stopped group its first offset on 3.6.2", scenario: flows.DrawWithPast(1200192),
 			delay: 25 * time.Second, exitCode: 3, has: `smoke-test gets no offset on b, and may need none`, lacks: "Wait"},
+		{rule: "a group at the end of a recreated topic is not said to miss its first records", scenario: flows.Draw(1300210),
+			delay: 30 * time.Second, exitCode: 1, has: `MM2D-113 \(warehouse\)`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
