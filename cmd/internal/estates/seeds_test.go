@@ -163,3 +163,16 @@ func TestDroppedTopicIsNotTakenForReplicatedBack(t *testing.T) {
 		t.Errorf("want an error about orders:\n%s", got.text)
 	}
 }
+
+// Only the groups that follow has not reached yet have a finding. Those whose checkpoints skip records have none.
+func TestSyncIsNotTurnedOnBesideAGroupThatFollowHolds(t *testing.T) {
+	s := flows.DrawWithPast(1200193)
+	begin, _ := healingStart(s, s.Outcome())
+	h, err := heal(s, begin, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if screens := h.log.String(); h.newSkips > 0 || shows(screens, `"sync.group.offsets.enabled": "true"`) {
+		t.Errorf("%d new skips:\n%s", h.newSkips, screens)
+	}
+}

@@ -137,7 +137,11 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows, words := m.Flow, m.GroupPartitions(), repair.DeploymentPhrasesFor(m.Flow)
 	const keepDisabled = "Keep group offset sync disabled for now: it would commit %s that skip records (MM2D-404). " +
 		"Set the offsets, and keep them current with mm2doctor follow."
-	if slices.ContainsFunc(rows, offsetbounds.CheckpointSkipsRecords) {
+	// The setting is for all groups, also for those that follow keeps below their checkpoints, and that have no finding.
+	wouldSkip := func(row flow.GroupPartition) bool {
+		return row.PassesCheckpointFilters().ValueOr(true) && offsetbounds.CheckpointSkipsRecords(row)
+	}
+	if slices.ContainsFunc(f.GroupPartitions, wouldSkip) {
 		return []repair.Fix{repair.FollowAfterFix(f, fmt.Sprintf(keepDisabled, "checkpoints"), repair.SetExactOffsetsSteps(f, rows)...)}
 	}
 	switch others := judgeUnselectedCheckpoints(f); {
