@@ -216,7 +216,7 @@ func (r *DoubtReader) take(
 		f.stop = stopOf(answer.Failure)
 	case a == sampleAttempt && (mayShowHarm || isUnexplained(d)):
 		f.escalated = append(f.escalated, d)
-	case a == firstAttempt && (mayShowHarm || d.Kind == finding.DecisiveDoubt):
+	case a == firstAttempt && (mayShowHarm || d.Kind >= finding.DeficitAhead):
 		f.retried = append(f.retried, d)
 	case a != sampleAttempt:
 		f.stop = cmp.Or(f.stop, snapshot.GapReadOverLimit)

@@ -98,6 +98,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 25 * time.Second, exitCode: 3, has: `smoke-test gets no offset on b, and may need none`, lacks: "Wait"},
 		{rule: "a group at the end of a recreated topic is not said to miss its first records", scenario: flows.Draw(1300210),
 			delay: 30 * time.Second, exitCode: 1, has: `MM2D-113 \(warehouse\)`},
+		{rule: "duplicates do not hide what errors.tolerance has dropped", scenario: flows.DrawWithPast(1200201),
+			delay: 4 * time.Minute, group: "reports", exitCode: 1, has: "misses 500 records"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

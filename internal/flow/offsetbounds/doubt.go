@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -24,10 +25,12 @@ func DoubtAboutRecords(row flow.GroupPartition) (_ finding.RecordDoubtKind, offs
 	if !exists {
 		return finding.NoRecordDoubt, 0
 	}
+	// A coarse checkpoint, duplicates or markers can each make up for them.
+	mayHideDroppedRecords := row.SourceConnector().ToleratesErrors() && row.IsSourceCompacted() == tristate.No
 	switch fits := losesOffsetsHarmlessly(row); {
 	case droppedBeforeSyncs(row, commit).Min > 0, before.ExceedsMarkers() && !fits:
 		return finding.DecisiveDoubt, before.Size()
-	case (before.Size() > 0 || row.SourceConnector().ToleratesErrors()) && !fits: // a coarse checkpoint hides dropped records
+	case before.Size() > 0 && !fits, mayHideDroppedRecords:
 		return finding.DeficitAhead, before.Size()
 	}
 	return finding.UnvouchedOffset, before.Source.Len()
