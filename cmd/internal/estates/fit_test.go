@@ -3,15 +3,19 @@ package estates
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 const terminalColumns, terminalLines = 80, 24
+
+var causeLabel = regexp.MustCompile(`(?m)^` + string(term.LabelCause) + ` `)
 
 // terminalStreams are those of a command that lays its text out for terminalColumns.
 func terminalStreams(out *bytes.Buffer) *term.Streams {
@@ -28,38 +32,30 @@ func heightOf(text string) (height int) {
 	return height
 }
 
-// heightsOfOneCause returns those of an estate's first screens with its own input, if it has one cause and that must show.
-func (r result) heightsOfOneCause() (heights []int) {
-	for _, l := range r.looks {
-		if len(r.scenario.Plantings) == 1 && l.mustShowCause && l.view == (view{input: r.scenario.OwnInput()}) {
-			heights = append(heights, l.height)
-		}
-	}
-	return heights
+// looksAtOneCause returns an estate's looks with its own input, if it has one cause and that must show.
+func (r result) looksAtOneCause() []look {
+	return lists.Filter(r.looks, func(l look) bool {
+		return len(r.scenario.Plantings) == 1 && l.mustShowCause && l.view == (view{input: r.scenario.OwnInput()})
+	})
 }
 
-// describeFit counts the screens of one cause that fit the terminal, and lists the estates with the longest.
+// describeFit counts the screens of one planted cause that fit the terminal, and lists the estates with the longest. A screen may
+// have a second Cause that nobody has planted, such as a one-off or a lagging group's duplicates.
 func describeFit(results []result) string {
 	const listed = 5
-	var screens, fitting int
-	var tooLong []result
-	for _, r := range results {
-		heights := r.heightsOfOneCause()
-		for _, height := range heights {
-			count(&fitting, height <= terminalLines)
-		}
-		if screens += len(heights); len(heights) > 0 && slices.Max(heights) > terminalLines {
-			tooLong = append(tooLong, r)
-		}
-	}
-	longestOf := func(r result) int { return slices.Max(r.heightsOfOneCause()) }
+	longestOf := func(r result) int { return lists.Max(r.looksAtOneCause(), func(l look) int { return l.height }) }
+	tooLong := lists.Filter(results, func(r result) bool { return longestOf(r) > terminalLines })
 	slices.SortStableFunc(tooLong, func(a, b result) int { return longestOf(b) - longestOf(a) })
-	var longest []string
-	for _, r := range tooLong[:min(listed, len(tooLong))] {
-		longest = append(longest, fmt.Sprintf("%d (%d lines)", r.scenario.Seed, longestOf(r)))
+	longest := lists.Map(tooLong[:min(listed, len(tooLong))], func(r result) string {
+		return fmt.Sprintf("%d (%d lines)", r.scenario.Seed, longestOf(r))
+	})
+	describe := func(looks []look) string {
+		fitting := lists.Count(looks, func(l look) bool { return l.height <= terminalLines })
+		return fmt.Sprintf("%d of %d (%s)", fitting, len(looks), share(fitting, len(looks)))
 	}
-	return fmt.Sprintf("Of %d first screens with one cause, %d (%s) fit %d columns by %d lines. The longest: %v\n",
-		screens, fitting, share(fitting, screens), terminalColumns, terminalLines, longest)
+	all := lists.FlatMap(results, result.looksAtOneCause)
+	return fmt.Sprintf("Of the first screens with one planted cause, %s fit %d columns by %d lines, and %s of those that show no other. The longest: %v\n",
+		describe(all), terminalColumns, terminalLines, describe(lists.Filter(all, func(l look) bool { return l.causes <= 1 })), longest)
 }
 
 func TestHeightCountsWrappedLines(t *testing.T) {

@@ -51,7 +51,7 @@ type look struct {
 	// hasUnseenHarm means that only records which cannot be read would show a harm, and passesUnseen that the exit code is 0 beside it.
 	hasUnseenHarm, passesUnseen bool
 	mustShowCause               bool
-	height                      int // of the screen
+	height, causes              int // of the screen
 	// truth and screen are kept only for a failure.
 	truth  string
 	screen string
@@ -163,6 +163,7 @@ func (o *observer) look(v view, m moment) (look, error) {
 	t, s := o.run(v, m, args)
 	l := look{view: v, moment: m, mark: t.grade(s), hasUnseenHarm: len(t.unseen) > 0, passesUnseen: len(t.unseen) > 0 && s.exitCode == 0}
 	l.mustShowCause, l.height = len(t.required()) > 0 && !t.isStarting, s.height
+	l.causes = len(causeLabel.FindAllString(s.text, -1))
 	var screens string
 	if l.mark, screens, err = o.answerQuestions(l, t, s, args); err != nil {
 		return look{}, err
