@@ -143,7 +143,7 @@ func MsUntilDecided(row flow.GroupPartition) int64 {
 		return row.Flow.OffsetFlushDeadlineMs()
 	case a.Link.IsOverdue():
 		return row.Flow.CheckpointDeadlineMs()
-	case a.Stage == finding.StageCommit && a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonNeedsSecondSnapshot:
+	case a.Stage == finding.StageCommit && a.UnknownReason.HasCode(snapshot.ReasonNeedsSecondSnapshot):
 		return row.Flow.GroupSyncDeadlineMs()
 	}
 	return 0

@@ -259,7 +259,7 @@ func (c *collector) setOtherSyncTopics(f *snapshot.Flow) {
 			reason = cl.leftoverSyncs.Reason()
 		default:
 			out = append(out, cl.leftoverSyncs.ValueOr(nil)...)
-			if w := cl.out.GroupsComplete.Reason(); w != nil && w.Code == snapshot.ReasonDenied && reason == nil {
+			if w := cl.out.GroupsComplete.Reason(); w.HasCode(snapshot.ReasonDenied) && reason == nil {
 				reason = &snapshot.UnknownReason{
 					Code:    snapshot.ReasonIncomplete,
 					Cluster: alias,

@@ -68,7 +68,7 @@ func (c *Cluster) lookupCommit(g *snapshot.Group, topic string, part int32) snap
 		return snapshot.UnknownFact[*snapshot.CommittedOffset](g.Partial)
 	}
 	// OffsetFetch silently omits topics that the principal may not describe.
-	if t := c.LookupTopic(topic); t.Unknown() && t.Reason() != nil && t.Reason().Code == snapshot.ReasonDenied {
+	if t := c.LookupTopic(topic); t.Unknown() && t.Reason().HasCode(snapshot.ReasonDenied) {
 		return snapshot.UnknownFact[*snapshot.CommittedOffset](t.Reason())
 	}
 	return snapshot.AbsentFact[*snapshot.CommittedOffset]()
@@ -180,7 +180,7 @@ func (f *Flow) AllSourceGroupsMayBeHidden() bool {
 
 // GroupsMayBeHiddenReason returns the reason why ACLs may hide groups from the cluster's group list, or nil.
 func (c *Cluster) GroupsMayBeHiddenReason() *snapshot.UnknownReason {
-	if unknown := c.GroupsComplete.Reason(); unknown != nil && unknown.Code == snapshot.ReasonDenied {
+	if unknown := c.GroupsComplete.Reason(); unknown.HasCode(snapshot.ReasonDenied) {
 		return unknown
 	}
 	return nil

@@ -20,7 +20,7 @@ func (c *Cluster) HidesSetting(key string) bool {
 // DeniesToMM2Doctor reports whether a response showed that mm2doctor may not perform the operation. Read and Write
 // imply Describe, so a principal that may not describe a topic has neither.
 func (c *Cluster) DeniesToMM2Doctor(op access.Operation) bool {
-	isDenial := func(r *snapshot.UnknownReason) bool { return r != nil && r.Code == snapshot.ReasonDenied }
+	isDenial := func(r *snapshot.UnknownReason) bool { return r.HasCode(snapshot.ReasonDenied) }
 	if op.Resource == "GROUP" {
 		g := c.Group(op.Name)
 		return g != nil && isDenial(g.State.Reason())

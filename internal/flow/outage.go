@@ -43,7 +43,7 @@ func (model *Model) OutageOf(c *Cluster) *Outage {
 		return nil
 	}
 	for _, g := range c.Groups().OrZero() {
-		if reason := g.Offsets.Reason(); isUnanswered(reason) || reason != nil && reason.Code == snapshot.ReasonNoCoordinator {
+		if reason := g.Offsets.Reason(); isUnanswered(reason) || reason.HasCode(snapshot.ReasonNoCoordinator) {
 			o.UnreadGroups = append(o.UnreadGroups, g.ID)
 		}
 	}

@@ -89,7 +89,7 @@ func (u unknownFact) what() string {
 // and otherwise trying again.
 func cannotDetermine(what string, reason *snapshot.UnknownReason) message {
 	fix := advise("try again; -v shows what could not be read")
-	if reason != nil && reason.Code == snapshot.ReasonDenied {
+	if reason.HasCode(snapshot.ReasonDenied) {
 		fix = advise("grant mm2doctor's user permission to read it (mm2doctor diagnose shows the ACL under MM2D-003), then plan again")
 	}
 	return message{reason: "cannot determine " + what + ": " + reason.String(), fix: fix}

@@ -66,11 +66,11 @@ func countUnknownRow(list *detect.NotCheckedList, r Row) {
 // determined, or "".
 func neededToDecideText(f *flow.Flow, a outcome.Assessment) string {
 	switch {
-	case a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonDenied:
+	case a.UnknownReason.HasCode(snapshot.ReasonDenied):
 		return "the ACL named in MM2D-003"
 	case a.UnknownKey == outcome.FactRunning:
 		return "checking MirrorMaker 2's process and its log (MM2D-112)"
-	case a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonNeedsSecondSnapshot:
+	case a.UnknownReason.HasCode(snapshot.ReasonNeedsSecondSnapshot):
 		return "two snapshots: --observe " + (time.Duration(f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs()) * time.Millisecond).String()
 	case a.UnknownKey == "filters" || a.UnknownKey == "settings":
 		return "the configuration: mm2doctor diagnose mm2.properties"

@@ -52,7 +52,7 @@ func faultyRuling(code finding.Code, note string) ruling {
 // rulingByCause makes the code of a problem, which has the given severity, the status of a row.
 func rulingByCause(a outcome.Assessment, cause *candidate, severity finding.Severity) ruling {
 	code := cause.finding.Code
-	needsSecondSnapshot := a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonNeedsSecondSnapshot
+	needsSecondSnapshot := a.UnknownReason.HasCode(snapshot.ReasonNeedsSecondSnapshot)
 	switch {
 	case cause.acceptReason != "":
 		return acceptedRuling(code, cause.acceptReason)

@@ -41,10 +41,10 @@ func (s skip) notChecked(code finding.Code) finding.NotChecked {
 			n.Needs, n.IsDetail = "--connect-url", true // the summary has it as not read
 		}
 	}
-	if s.reason != nil && s.reason.Code == snapshot.ReasonDenied {
+	if s.reason.HasCode(snapshot.ReasonDenied) {
 		n.Needs = "the ACL named in MM2D-003"
 	}
-	if s.reason != nil && s.reason.Code == snapshot.ReasonNoLogin {
+	if s.reason.HasCode(snapshot.ReasonNoLogin) {
 		n.IsDetail = true
 	}
 	return n
@@ -60,7 +60,7 @@ func (all Skips) Include(code finding.Code, isOf func(flowName string) bool) boo
 func (all Skips) UnreadableStages(f *flow.Flow) map[finding.Stage]bool {
 	isUnread := func(s skip) bool {
 		failed := s.reason.IsRequestFailure() && s.reason.Code != snapshot.ReasonUnreachable // an unreachable cluster gets its own finding (MM2D-001)
-		return s.Flow == f && (failed || s.reason != nil && s.reason.Code == snapshot.ReasonNoProgress)
+		return s.Flow == f && (failed || s.reason.HasCode(snapshot.ReasonNoProgress))
 	}
 	stages := map[finding.Stage]bool{}
 	for _, c := range all {

@@ -373,11 +373,11 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []causes.Row)
 
 func setNotChecked(stage *finding.StageStatus, facts, cluster string, reason *snapshot.UnknownReason) {
 	why := reason.String()
-	if reason != nil && reason.Code == snapshot.ReasonUnreachable {
+	if reason.HasCode(snapshot.ReasonUnreachable) {
 		why = cluster + " could not be reached"
 	}
 	stage.SetText("not checked", why)
-	if reason != nil && reason.Code == snapshot.ReasonNotPasted {
+	if reason.HasCode(snapshot.ReasonNotPasted) {
 		stage.NotPasted = "the " + facts + " on " + cluster
 	}
 }

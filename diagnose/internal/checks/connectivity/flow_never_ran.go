@@ -32,7 +32,7 @@ func isReachableDedicatedOrStrimzi(_ *flow.Model, s flow.CheckSubject) bool {
 // findFlowThatNeverRan reports that none of the topics which MirrorMaker 2 creates at startup exists.
 func findFlowThatNeverRan(f *flow.Flow) check.Problem {
 	reason := f.RunningConfig.Reason()
-	lacksConfigTopic := reason != nil && reason.Code == snapshot.ReasonNoOrigin
+	lacksConfigTopic := reason.HasCode(snapshot.ReasonNoOrigin)
 	mayBeMisplaced := f.MisplacedSyncsTopic.Known() || f.MisplacedSyncsTopic.Reason().IsRequestFailure()
 	lacksSyncsTopic := f.Syncs.Absent() && !mayBeMisplaced
 	if !lacksConfigTopic || !lacksSyncsTopic || !f.CheckpointSummary.Absent() {

@@ -97,7 +97,7 @@ func groupsStoredIn(f *flow.Flow, c *flow.Cluster, partitions []int32) (groups [
 }
 
 func isCoordinatorUnavailable(g *snapshot.Group) bool {
-	isCause := func(r *snapshot.UnknownReason) bool { return r != nil && r.Code == snapshot.ReasonNoCoordinator }
+	isCause := func(r *snapshot.UnknownReason) bool { return r.HasCode(snapshot.ReasonNoCoordinator) }
 	return g != nil && (isCause(g.State.Reason()) || isCause(g.Offsets.Reason()))
 }
 

@@ -75,7 +75,7 @@ func storedConnectorOffset(row flow.GroupPartition) (int64, bool) {
 // offset syncs are inconclusive, and the source connector's stored offsets could not be read, it returns why they could
 // not: they would have shown the progress.
 func preferFailedRead(f *flow.Flow, reason *snapshot.UnknownReason) *snapshot.UnknownReason {
-	if reason != nil && reason.Code == snapshot.ReasonUndetermined && f.ConnectorOffsets.Unknown() {
+	if reason.HasCode(snapshot.ReasonUndetermined) && f.ConnectorOffsets.Unknown() {
 		return cmp.Or(f.ConnectorOffsets.Reason(), reason)
 	}
 	return reason

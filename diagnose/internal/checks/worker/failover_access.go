@@ -34,9 +34,9 @@ func compareAccess(f *flow.Flow) failoverAccess {
 			fmt.Sprintf(format, args...))
 	}
 	switch {
-	case targetReason != nil && targetReason.Code == snapshot.ReasonNoAuthorizer:
+	case targetReason.HasCode(snapshot.ReasonNoAuthorizer):
 		return failoverAccess{}
-	case targetReason == nil && sourceReason != nil && sourceReason.Code == snapshot.ReasonNoAuthorizer:
+	case targetReason == nil && sourceReason.HasCode(snapshot.ReasonNoAuthorizer):
 		return failoverAccess{Undecided: undecided(": %s has no ACLs that would show their principals", f.Source)}
 	case targetReason != nil || sourceReason != nil:
 		return failoverAccess{Undecided: cmp.Or(targetReason, sourceReason)}

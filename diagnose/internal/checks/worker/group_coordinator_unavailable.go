@@ -43,7 +43,7 @@ func clusterWithoutCoordinator(f *flow.Flow, group string) (*flow.Cluster, *snap
 			continue
 		}
 		for _, reason := range []*snapshot.UnknownReason{g.State.Reason(), g.Offsets.Reason()} {
-			if reason != nil && reason.Code == snapshot.ReasonNoCoordinator {
+			if reason.HasCode(snapshot.ReasonNoCoordinator) {
 				return c, reason
 			}
 		}

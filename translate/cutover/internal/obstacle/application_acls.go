@@ -60,7 +60,7 @@ func (v *AccessVerdict) compareACLs(apps access.Applications, source, target *fl
 	onSource, sourceReason := source.Authorizer()
 	onTarget, targetReason := target.Authorizer()
 	switch {
-	case targetReason != nil && targetReason.Code == snapshot.ReasonNoAuthorizer:
+	case targetReason.HasCode(snapshot.ReasonNoAuthorizer):
 		if len(source.Acls.ValueOr(nil))+len(target.Acls.ValueOr(nil)) > 0 {
 			v.NoteUnchecked(target.Alias, ": its brokers do not name their authorizer")
 		}
