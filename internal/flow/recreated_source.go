@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -120,19 +119,19 @@ func findLateStartAtZero(row GroupPartition) *LateStart {
 	if first == nil || syncs.MayHaveRewoundBelow(first.FirstAsNew) {
 		return nil
 	}
-	oldest := proof.OffsetPair{Source: syncs.Oldest.Upstream, Target: syncs.Oldest.Downstream}
-	if oldest.Source == oldest.Target {
-		start := min(first.FirstAsNew, oldest.Source)
+	oldest := syncstore.Sync{Upstream: syncs.Oldest.Upstream, Downstream: syncs.Oldest.Downstream}
+	if oldest.Upstream == oldest.Downstream {
+		start := min(first.FirstAsNew, oldest.Upstream)
 		return &LateStart{FirstRecordTimes: *first, MinStart: start, MaxStart: start}
 	}
 	// Duplicates of a crash, or records that retention had deleted when replication began, make the offsets differ. A few older
 	// records prove little then: they may have event times, or be another producer's.
-	lacking := loss.Between(proof.OffsetPair{Target: min(first.FirstAsNew, oldest.Target)}, oldest)
+	lacking := loss.BetweenSyncs(syncstore.Sync{Downstream: min(first.FirstAsNew, oldest.Downstream)}, oldest)
 	keepsEveryRecord := row.IsSourceCompacted() == tristate.No
-	if !keepsEveryRecord || !first.AreMostOlder(oldest.Target) || !lacking.ExceedsMarkers() {
+	if !keepsEveryRecord || !first.AreMostOlder(oldest.Downstream) || !lacking.ExceedsMarkers() {
 		return nil
 	}
-	return &LateStart{FirstRecordTimes: *first, MinStart: lacking.Size(), MaxStart: oldest.Source}
+	return &LateStart{FirstRecordTimes: *first, MinStart: lacking.Size(), MaxStart: oldest.Upstream}
 }
 
 func findLateStart(row GroupPartition) *LateStart {
