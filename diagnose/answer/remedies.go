@@ -96,11 +96,13 @@ func (x Remedy) isDoneBy(earlier Remedy) bool {
 // withMistakesFirst keeps the question whether a group needs a failover from crowding out the fix of a fault. So it does with what
 // MirrorMaker 2 cannot translate, which may also be different once the fault is mended.
 func (a *Answer) withMistakesFirst(all []Remedy) []Remedy {
-	var mistakes, questions, limits []Remedy
+	var mistakes, graveLimits, questions, limits []Remedy
 	for _, x := range all {
 		switch f := x.Causes[0]; {
 		case f == a.Lead:
 			mistakes = append(mistakes, x)
+		case a.isLimitOfTranslation(f) && f.Severity == finding.Error:
+			graveLimits = append(graveLimits, x)
 		case a.isLimitOfTranslation(f):
 			limits = append(limits, x)
 		case a.asksIfNeeded(f) || f.IsBackground:
@@ -109,7 +111,7 @@ func (a *Answer) withMistakesFirst(all []Remedy) []Remedy {
 			mistakes = append(mistakes, x)
 		}
 	}
-	return slices.Concat(mistakes, questions, limits)
+	return slices.Concat(mistakes, graveLimits, questions, limits)
 }
 
 func (a *Answer) asksIfNeeded(f *finding.Finding) bool {
