@@ -22,7 +22,7 @@ func TestPlanDoubtsWhatTheDiagnosisDoubts(t *testing.T) {
 	}{
 		{"snapshots/skips/exchanged-clusters.json.gz", plan.Options{}, "accepted, unknown: true", "up to 40 records that may never have reached b"},
 		{"snapshots/skips/recreated-source-running.json.gz", plan.Options{}, "accepted, unknown: true", "up to 400 unconsumed records of the old topic"},
-		{"snapshots/skips/recreated-source-aged.json.gz", plan.Options{}, "accepted, unknown: true", "300 to 800 of them in one partition"},
+		{"snapshots/skips/recreated-source-aged.json.gz", plan.Options{}, "accepted, unknown: true", "300 to 502 of them in one partition"},
 		{orphanedTasks, plan.Options{}, "refused, unknown: false", "offset 1344 of group app52842 in orders-0 on b seems to come from a->b"},
 		{orphanedTasks, plan.Options{AllowSkip: true}, "accepted, unknown: true", ""},
 	} {
