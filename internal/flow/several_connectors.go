@@ -189,3 +189,9 @@ func (f *Flow) HasOnlySourceConnector() bool {
 	}
 	return running != nil && len(running.Source) > 0 && len(running.Checkpoint) == 0
 }
+
+// IsReplicatedTwice reports whether several of the flow's source connectors write a topic's records to one target topic. A
+// transform may route them to different ones.
+func (f *Flow) IsReplicatedTwice(topic string) bool {
+	return f.HasSeveralConnectors() && len(f.SourceConnectorsOf(topic)) > 1 && !f.HasTransforms()
+}

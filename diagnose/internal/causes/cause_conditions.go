@@ -275,5 +275,5 @@ func isOfSameGroupOrEndsWithRetention(cause, effect *candidate) bool {
 }
 
 func hasOverlappingConnectors(row flow.GroupPartition) bool {
-	return row.Flow.HasSeveralConnectors() && len(row.Flow.SourceConnectorsOf(row.Topic)) > 1 && !row.Flow.HasTransforms()
+	return row.Flow.IsReplicatedTwice(row.Topic)
 }

@@ -66,8 +66,7 @@ func isHistory(f *flow.Flow, p snapshot.PartitionSyncs) bool {
 
 // isWrittenBySeveralConnectors reports whether the flow's own connectors explain the alternating offset syncs of a topic.
 func isWrittenBySeveralConnectors(f *flow.Flow, topic string) bool {
-	isOverlap := len(f.SourceConnectorsOf(topic)) > 1 && !f.HasTransforms() // MM2D-409
-	return f.SharesHeartbeats(topic) || isOverlap
+	return f.SharesHeartbeats(topic) || f.IsReplicatedTwice(topic)
 }
 
 func (s sharedTopic) Finding() *finding.Finding {
