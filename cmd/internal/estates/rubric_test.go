@@ -361,7 +361,7 @@ func (t truth) faultOfRow(s screen, group string, hidden []*flows.Cause) string 
 	return ""
 }
 
-// showsLagOfQuota reports whether a quota is in force, and the row says no more than that records wait.
+// showsLagOfQuota reports whether a quota is effective, and the row says no more than that records wait.
 func (t truth) showsLagOfQuota(row answer.Row) bool {
 	isThrottled := !t.isAfterCure && slices.ContainsFunc(t.causes, func(c presentCause) bool { return c.Trace == flows.InLag })
 	return isThrottled && (row.State == answer.Pending || row.Finding != nil && row.Finding.Code == codes.ReplicationLagging)

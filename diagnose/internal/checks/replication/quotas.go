@@ -48,14 +48,14 @@ func quotaEntityText(q snapshot.ClientQuota) string {
 
 // raiseQuotasFix returns nothing if no quota can explain the lag.
 func raiseQuotasFix(f *flow.Flow) []repair.Fix {
-	factor := quotaFactor(activity.LoadOf(f).Rates)
-	steps := lists.Map(activity.ExhaustedQuotas(f), func(q activity.ReplicationQuota) repair.Step { return repair.LiftQuotaStep(q, factor) })
+	quotas, factor := activity.ExhaustedQuotas(f), quotaFactor(activity.LoadOf(f).Rates)
+	steps := lists.Map(quotas, func(q activity.ReplicationQuota) repair.Step { return repair.LiftQuotaStep(q, factor) })
 	if len(steps) == 0 {
 		return nil
 	}
 	text := "Raise the quota or remove it; MirrorMaker 2 needs no restart. If a KafkaUser sets it, change spec.quotas there instead."
 	isOfOneClient := func(q activity.ReplicationQuota) bool { return q.Entity.ClientID != "" }
-	if !activity.IsSourceConnectorNameKnown(f) && slices.ContainsFunc(activity.ExhaustedQuotas(f), isOfOneClient) {
+	if !activity.IsSourceConnectorNameKnown(f) && slices.ContainsFunc(quotas, isOfOneClient) {
 		text = "Go on only if that client ID has the name of MirrorMaker 2's source connector. " + text
 	}
 	// A broker first lets a throttled client sit out its delay, and the backlog remains to be replicated.
