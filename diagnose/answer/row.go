@@ -117,7 +117,7 @@ func rowOfGroup(g *finding.GroupOutcome, cause *finding.Finding) Row {
 	if cause != nil && cause.Code == codes.GroupActiveOnTarget && !g.Moved || isAwayFromHome {
 		row.countReadOnTarget()
 	}
-	if mayNeedNoOffset := cause != nil && cause.Code == codes.OffsetBeforeOldestSync && cause.Kind == finding.KindQuestion; mayNeedNoOffset {
+	if cause != nil && cause.AsksIfOffsetIsNeeded() {
 		row.Harm = IsUndecided
 	}
 	if runsOnBothClusters(cause) && !g.Moved {

@@ -411,6 +411,11 @@ func (f *Finding) IsInconclusive() bool {
 	return f.IsAboutConnection() && f.Kind != KindSharedByMM2 || f.Kind == KindTransient || f.isQuestion()
 }
 
+// AsksIfOffsetIsNeeded reports whether the finding is about a group that gets no offset, and that nobody may start again.
+func (f *Finding) AsksIfOffsetIsNeeded() bool {
+	return f.Code == codes.OffsetBeforeOldestSync && f.Kind == KindQuestion
+}
+
 // isQuestion reports whether a harm is open until the operator answers, or lets mm2doctor read the records.
 func (f *Finding) isQuestion() bool { return f.Kind == KindQuestion || f.Slug == slugs.GapUnsettled }
 

@@ -101,7 +101,7 @@ func haveSyncsRewound(row flow.GroupPartition) bool {
 
 // isFaultAfterRewind leaves the question whether a group needs an offset to itself, whatever the rewind does to other groups.
 func isFaultAfterRewind(cause, effect *candidate) bool {
-	return !asksIfOffsetIsNeeded(effect.finding) && whenPartition(lostSyncsInRewind)(cause, effect)
+	return !effect.finding.AsksIfOffsetIsNeeded() && whenPartition(lostSyncsInRewind)(cause, effect)
 }
 
 // lostSyncsInRewind reports whether the offset syncs that the group needs were discarded when the connector re-read the source partition.

@@ -30,7 +30,7 @@ type flowFindings struct {
 func (p *Problems) findingsOfFlow(f *flow.Flow) flowFindings {
 	own, wide := map[check.Key][]*candidate{}, map[check.Key][]int{}
 	for n, x := range p.candidates {
-		isOtherQuestion := x.finding.Kind == finding.KindQuestion && !asksIfOffsetIsNeeded(x.finding)
+		isOtherQuestion := x.finding.Kind == finding.KindQuestion && !x.finding.AsksIfOffsetIsNeeded()
 		decidesNoOutcome := x.finding.IsLikely || x.finding.Kind == check.KindGap || isOtherQuestion
 		if x.finding.Flow != f.Name() || decidesNoOutcome {
 			continue
@@ -142,11 +142,6 @@ func graverCause(a, b *candidate) *candidate {
 func leavesCheckpointOpen(c *candidate, a outcome.Assessment) bool {
 	lacksCheckpoint := a.Status != finding.PartitionOK && a.Stage < finding.StageCommit
 	return lacksCheckpoint && c.finding.Code == codes.GroupOffsetSyncDisabled && c.acceptReason != ""
-}
-
-// asksIfOffsetIsNeeded reports whether a finding is about a group that gets no offset, and that nobody may start again.
-func asksIfOffsetIsNeeded(f *finding.Finding) bool {
-	return f.Code == codes.OffsetBeforeOldestSync && f.Kind == finding.KindQuestion
 }
 
 // isOnlyFigure reports whether a finding counts the duplicates that are normal. It explains no partition's state.

@@ -133,7 +133,7 @@ func objectionTo(r ruling, a outcome.Assessment, cause *candidate) outcome.Objec
 		return outcome.NoObjection
 	case cause.finding.Severity == finding.Info:
 		return outcome.Info
-	case cause.finding.Severity == finding.Warning && asksIfOffsetIsNeeded(cause.finding):
+	case cause.finding.Severity == finding.Warning && cause.finding.AsksIfOffsetIsNeeded():
 		return outcome.Question
 	case asksForSubscription(cause.finding):
 		return outcome.SubscriptionInQuestion
