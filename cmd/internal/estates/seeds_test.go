@@ -100,6 +100,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 30 * time.Second, exitCode: 1, has: `MM2D-113 \(warehouse\)`},
 		{rule: "duplicates do not hide what errors.tolerance has dropped", scenario: flows.DrawWithPast(1200201),
 			delay: 4 * time.Minute, group: "reports", exitCode: 1, has: "misses 500 records"},
+		{rule: "the only checkpoint connector stops all groups, however many source connectors there are", scenario: flows.DrawWithPast(1600008),
+			delay: 32 * time.Second, group: "payouts", exitCode: 1, has: "MM2D-208.* ERR payouts"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

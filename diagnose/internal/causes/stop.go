@@ -139,7 +139,8 @@ func (p *Problems) knownStop(f *flow.Flow) (gravest *candidate) {
 func (c *candidate) stopsFlow() bool {
 	fd, root, f := c.finding, c.rootCause(), c.subject.Flow
 	isOnlyInFile := c.problem == nil
-	isOneOfSeveral := fd.Subject.Connector != "" && f.HasSeveralConnectors()
+	isOnlyCheckpointConnector := fd.Code == codes.CheckpointConnectorNotWorking && len(f.PerConnector(flow.CheckpointConnectorClass)) == 1
+	isOneOfSeveral := fd.Subject.Connector != "" && f.HasSeveralConnectors() && !isOnlyCheckpointConnector
 	isMuted := root.acceptReason != "" || c.acceptReason != "" || min(fd.Severity, root.finding.Severity) == finding.Info
 	if isOnlyInFile || isOneOfSeveral || isMuted || fd.IsLikely || fd.IsInconclusive() {
 		return false
