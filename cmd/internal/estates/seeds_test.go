@@ -102,6 +102,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 4 * time.Minute, group: "reports", exitCode: 1, has: "misses 500 records"},
 		{rule: "the only checkpoint connector stops all groups, however many source connectors there are", scenario: flows.DrawWithPast(1600008),
 			delay: 32 * time.Second, group: "payouts", exitCode: 1, has: "MM2D-208.* ERR payouts"},
+		{rule: "too few in-sync replicas do not hide dropped records", scenario: flows.DrawWithPast(1600075),
+			delay: 130 * time.Second, exitCode: 1, has: "MM2D-119.*MM2D-123"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -31,6 +31,11 @@ func whenPartition(holds func(flow.GroupPartition) bool) func(cause, effect *can
 // isNoPastGap keeps a gap a finding of its own: it stays when its cause is corrected, and is accepted by itself.
 func isNoPastGap(_, effect *candidate) bool { return effect.finding.Kind != check.KindGap }
 
+// mayDropRejectedRecords is false for too few in-sync replicas: the producer retries those records, and none is dropped.
+func mayDropRejectedRecords(cause, effect *candidate) bool {
+	return isNoPastGap(cause, effect) && cause.finding.Slug != slugs.NotEnoughReplicas
+}
+
 // isConnectorMissing reports whether the effect is a missing checkpoint connector. Disabled offset syncs can cause that: since 3.9.0, they
 // make the connector's configuration invalid (KAFKA-16254).
 func isConnectorMissing(_, effect *candidate) bool {

@@ -74,7 +74,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 		{codes.OffsetSyncRewound, whenPartition(syncs.IsSplitByPolicy)},
 	},
 	codes.RecordsDropped: {
-		{codes.RecordsRejected, isNoPastGap},
+		{codes.RecordsRejected, mayDropRejectedRecords},
 		{codes.ACLMissing, func(cause, effect *candidate) bool { return isNoPastGap(cause, effect) && isNotGroupACL(cause, effect) }},
 		{codes.OffsetSyncsShared, nil},
 		{codes.OffsetFromEarlierTopic, nil},
