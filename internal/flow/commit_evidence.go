@@ -56,6 +56,14 @@ func (f *Flow) HasSyncedAnyGroup() bool {
 	})
 }
 
+// HasStandbyOffsets reports whether some group, selected or not, has an offset in a replica without having run on the target.
+// Unlike HasSyncedAnyGroup, it needs no checkpoint.
+func (f *Flow) HasStandbyOffsets() bool {
+	return slices.ContainsFunc(f.Dst.Groups().OrZero(), func(g snapshot.Group) bool {
+		return len(f.TopicsWithTargetOffset(g.ID)) > 0 && !f.Dst.GroupHasConsumed(g.ID)
+	})
+}
+
 // TopicsWithTargetOffset returns the source's replicated topics in which a group has an offset above 0 on the target.
 func (f *Flow) TopicsWithTargetOffset(group string) (topics []string) {
 	for _, commit := range LookupGroup(f.Dst, group).OrZero().Offsets.OrZero() {

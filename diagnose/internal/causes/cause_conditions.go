@@ -36,6 +36,13 @@ func mayDropRejectedRecords(cause, effect *candidate) bool {
 	return isNoPastGap(cause, effect) && cause.finding.Slug != slugs.NotEnoughReplicas
 }
 
+// mayBringCheckpointsTopic reports whether mending the source connector may also create that topic. Only a start of the checkpoint
+// connector does, so a topic that was deleted stays missing while the process runs on.
+func mayBringCheckpointsTopic(_, effect *candidate) bool {
+	f := effect.subject.Flow
+	return f == nil || activity.StatusOf(f).IsProcessMissing() || !f.HasStandbyOffsets()
+}
+
 // isConnectorMissing reports whether the effect is a missing checkpoint connector. Disabled offset syncs can cause that: since 3.9.0, they
 // make the connector's configuration invalid (KAFKA-16254).
 func isConnectorMissing(_, effect *candidate) bool {

@@ -89,7 +89,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 	},
 	codes.CheckpointsMissing: {
 		{codes.FlowNotFound, nil},
-		{codes.SourceConnectorNotWorking, nil},
+		{codes.SourceConnectorNotWorking, mayBringCheckpointsTopic},
 		{codes.OffsetSyncsDisabled, nil},
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.CheckpointTopicUnknown, nil},

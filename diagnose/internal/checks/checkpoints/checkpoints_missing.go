@@ -28,8 +28,7 @@ func findMissingCheckpointsTopic(f *flow.Flow) check.Problem {
 		return nil
 	}
 	// A new group restarts only the tasks, which do not create the topic. Offsets on the target show that the connector is not new.
-	hasTargetOffset := func(row flow.GroupPartition) bool { return row.TargetOffset().Known() }
-	isNewConnector := f.ConnectorJustStarted(flow.CheckpointConnectorClass) && !slices.ContainsFunc(f.GroupPartitions, hasTargetOffset)
+	isNewConnector := f.ConnectorJustStarted(flow.CheckpointConnectorClass) && !f.HasStandbyOffsets()
 	if isNewConnector || activity.IsBeingEnabled(f) || activity.IsInFirstStart(f) {
 		return nil
 	}
@@ -82,6 +81,10 @@ func similarTopicHint(f *flow.Flow) string {
 
 func (p missingCheckpointsTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
+	if f.HasStandbyOffsets() && f.Tasks.Known() { // the connector has worked, so the topic was deleted
+		text := "Restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + ", which creates the topic again."
+		return repair.MM2Fix(text, repair.NextCommitWaitMs(f), restartConnectorStep())
+	}
 	text := "Make sure that the checkpoint connector is running and writing to " + f.Target
 	if repair.DeploymentMode(f) != mm2.ModeDedicated {
 		text += " (the worker must use the target as its Kafka cluster)"
