@@ -104,6 +104,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 32 * time.Second, group: "payouts", exitCode: 1, has: "MM2D-208.* ERR payouts"},
 		{rule: "a failed source task does not hide a deleted checkpoints topic", scenario: flows.DrawWithPast(1600003),
 			delay: 41 * time.Second, exitCode: 1, has: "MM2D-119.*creates the topic again.*MM2D-201"},
+		{rule: "a recreated target topic explains why its old checkpoints are not committed", scenario: flows.DrawWithPast(1600045),
+			delay: 140 * time.Second, exitCode: 1, has: "MM2D-406", lacks: "MM2D-304"},
 		{rule: "too few in-sync replicas do not hide dropped records", scenario: flows.DrawWithPast(1600075),
 			delay: 130 * time.Second, exitCode: 1, has: "MM2D-119.*MM2D-123"},
 	} {

@@ -257,6 +257,10 @@ func hasForgottenCheckpoint(row flow.GroupPartition) bool {
 
 func lacksCheckpoint(row flow.GroupPartition) bool { return !row.Checkpoint().Known() }
 
+func hasCheckpointBeyondLogEnd(row flow.GroupPartition) bool {
+	return row.Checkpoint().OrZero().Downstream > row.TargetEnd().ValueOr(flow.UnboundedOffset)
+}
+
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {
 	return row.Checkpoint().Known() && row.TargetOffset().Absent()
 }

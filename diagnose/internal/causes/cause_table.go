@@ -174,6 +174,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 		{codes.ReplicatedFromTheMiddle, whenPartition(isInGapOfRecreatedSource)},
 	},
 	codes.TargetBehindCheckpoint: {
+		{codes.OffsetFromEarlierTopic, whenPartition(hasCheckpointBeyondLogEnd)},
 		{codes.SourceConnectorNotWorking, nil},
 		{codes.PartitionLeaderless, isCoordinatorLeaderless},
 		{codes.InternalTopicFragile, isConsumerOffsetsBelowMinISR},
