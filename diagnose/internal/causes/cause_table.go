@@ -219,6 +219,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 	},
 	codes.TooManyDuplicates: {
 		{codes.OffsetSyncStale, whenPartition(isPastNewestSync)},
+		{codes.OffsetSyncRewound, whenPartition(lostSyncsInRewind)},
 		{codes.OffsetFromEarlierTopic, nil},
 	},
 	codes.OffsetCopiedUntranslated: {

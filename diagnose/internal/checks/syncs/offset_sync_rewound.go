@@ -230,9 +230,8 @@ func (r syncRewind) describeSourceReplicatedAgain(fd *finding.Finding) {
 	}
 	fd.Cause += fmt.Sprintf(". Up to %s records are on %s twice", finding.FormatCount(r.repeatedOffsets()), target)
 	fd.Notice = "the source was read again, so records may be on " + target + " twice"
-	fd.Consequence = fmt.Sprintf("While a group is below source offset %d, its offset on %s does not advance. Since "+
-		"version 3.4.1, MirrorMaker 2 discards the older offset syncs when replication resumes at an earlier offset. "+
-		"Records from offset %d on may be duplicated in the target topic.", to, target, to)
+	fd.Consequence = fmt.Sprintf("Since version 3.4.1, MirrorMaker 2 then discards the older offset syncs, so the offset on %s "+
+		"of a group below source offset %d does not advance.", target, to)
 	if to == 0 { // no group can be below that
 		fd.Consequence = duplicatesConsequence(target)
 	}
