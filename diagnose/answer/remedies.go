@@ -79,7 +79,7 @@ func asksSameQuestion(f, g *finding.Finding) bool {
 	return f.Code == codes.GroupHomeUnknown && g.Code == f.Code && slices.Equal(groupsOf(f), groupsOf(g))
 }
 
-// isDoneBy reports whether an earlier remedy has the same fix, or starts the service that is all of this one.
+// isDoneBy reports whether an earlier remedy has the same fix, or starts in any case the service that is all of this one.
 func (x Remedy) isDoneBy(earlier Remedy) bool {
 	if x.Fix == nil || earlier.Fix == nil {
 		return false
@@ -90,7 +90,7 @@ func (x Remedy) isDoneBy(earlier Remedy) bool {
 		})
 	}
 	startsService := slices.ContainsFunc(x.Fix.Steps, func(step finding.FixStep) bool { return step.IsService })
-	return x.Fix.IsSameAs(earlier.Fix) || startsService && !slices.ContainsFunc(x.Fix.Steps, isNew)
+	return x.Fix.IsSameAs(earlier.Fix) || startsService && len(earlier.Fix.OnlyIf) == 0 && !slices.ContainsFunc(x.Fix.Steps, isNew)
 }
 
 // withMistakesFirst keeps the question whether a group needs a failover from crowding out the fix of a fault. So it does with what

@@ -27,10 +27,20 @@ func TestWhichFixesAreGivenNow(t *testing.T) {
 	paused := with(fixable(codes.CheckpointConnectorNotWorking, "", "resume"), func(f *finding.Finding) { f.Subject.Connector = "c" })
 	skip := []finding.GroupOutcome{skipping("w", 18), group("v", finding.OutcomeResumes, paused.Code)}
 	ahead := fixable(codes.TargetAheadOfCheckpoint, "w", "rewind", rewinds)
+	startsFollow := func(f *finding.Finding) { f.Fixes[0].Steps[0].Command, f.Fixes[0].Steps[0].IsService = "follow", true }
+	follows := func(code finding.Code, group, text string) finding.Finding {
+		return with(fixable(code, group, text), startsFollow)
+	}
 	for name, c := range map[string]struct {
 		report finding.Report
 		want   string
 	}{
+		"a service once": {
+			finding.Report{Findings: findings{follows(excluded.Code, "x", "one"), follows(onTarget.Code, "y", "two")}}, "one[203 302] later[]"},
+		"but again after a fix that may not be carried out": {finding.Report{Findings: findings{
+			with(follows(excluded.Code, "x", "one"), func(f *finding.Finding) { f.Fixes[0].OnlyIf = gate.Conditions{{Kind: gate.GroupLivesElsewhere}} }),
+			follows(onTarget.Code, "y", "two"),
+		}}, "one[203] two[302] later[]"},
 		"three, the worst first": {
 			finding.Report{Groups: skip, Findings: findings{excluded, onTarget, paused, ahead}}, "rewind[303] resume[208] edit[203] later[302]"},
 		"both causes of one group": {
