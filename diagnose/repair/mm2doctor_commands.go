@@ -24,7 +24,11 @@ func MM2DoctorCommand(parts ...string) string {
 
 // DiagnoseAgainCommand repeats the diagnosis of a flow, for the same groups and topics, with one more piece of evidence.
 func DiagnoseAgainCommand(f *flow.Flow, evidenceArgs string) string {
-	return MM2DoctorCommand("diagnose", MM2DoctorFlowArgs(f), SelectionFlags(f.Model.Snap.Scope), evidenceArgs)
+	var stateFile string
+	if wasRead := len(f.Model.SavedFlows) > 0; wasRead && f.StateFile() != "" {
+		stateFile = finding.ShellQuote(f.StateFile())
+	}
+	return MM2DoctorCommand("diagnose", MM2DoctorFlowArgs(f), stateFile, SelectionFlags(f.Model.Snap.Scope), evidenceArgs)
 }
 
 // DiagnoseUnderAliasCommand repeats a diagnosis of two addresses with another source alias. It returns "" if the alias came from a
