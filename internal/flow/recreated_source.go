@@ -31,14 +31,29 @@ func (f *Flow) MayHaveRecreatedSources() bool {
 // HasRecordsOfOldSource reports whether the timestamps prove that the target partition begins with the records of an earlier source
 // topic. A comparison would take them for another producer's, and the new topic's first records for dropped ones.
 func (row GroupPartition) HasRecordsOfOldSource() bool {
+	return row.provenFirstRecordOfNewTopic() != nil
+}
+
+// IsRecordOfOldSource reports whether a target offset is one of those records.
+func (row GroupPartition) IsRecordOfOldSource(targetOffset int64) bool {
+	first := row.provenFirstRecordOfNewTopic()
+	return first != nil && targetOffset < first.FirstAsNew
+}
+
+func (row GroupPartition) provenFirstRecordOfNewTopic() *snapshot.FirstRecordTimes {
 	if !row.Flow.MayHaveRecreatedSources() {
-		return false
+		return nil
 	}
 	if late := row.Recreation().LateStart; late != nil {
-		return late.MinStart > 0
+		if late.MinStart == 0 {
+			return nil
+		}
+		return &late.FirstRecordTimes
 	}
-	first := row.firstRecordOfNewTopic()
-	return first != nil && !row.mayBeDatedAhead(first)
+	if first := row.firstRecordOfNewTopic(); first != nil && !row.mayBeDatedAhead(first) {
+		return first
+	}
+	return nil
 }
 
 // firstRecordOfNewTopic returns nil unless the source's first record is newer than both an offset sync at or above its offset, and

@@ -32,6 +32,9 @@ func storedObstacle(row flow.GroupPartition, b *Bounds, offset int64) *Obstacle 
 		if !inDoubt.Contains(o.Offset) || slices.Contains(o.ConsumedBy, row.Group) {
 			continue
 		}
+		if row.IsRecordOfOldSource(o.Offset) { // it matches nothing because its topic is gone, and not because another producer wrote it
+			continue
+		}
 		if first = min(first, o.Offset); o.IsCertain {
 			minSkipped = 1
 		}
