@@ -218,9 +218,15 @@ func (p *printer) reasonsOf(row *answer.Row) (reasons []string) {
 
 // sayQuestionOfRow gives the command that decides for a group which the leading finding is not about.
 func (p *printer) sayQuestionOfRow(s *statements) {
-	if q := p.report.OpenQuestion; q != nil && p.report.SuspectedStop == nil {
-		s.add(statement{label: term.LabelNote, text: p.prose(joinSentences("No cause is known for "+q.Subject.Group, q.Advice)), command: q.Command})
+	q := p.report.OpenQuestion
+	if q == nil || p.report.SuspectedStop != nil {
+		return
 	}
+	doubt := "No cause is known for " + q.Subject.Group
+	if !p.answer.HasGroupAtRisk() {
+		doubt = "It is not confirmed that the offset of " + q.Subject.Group + " is still renewed"
+	}
+	s.add(statement{label: term.LabelNote, text: p.prose(joinSentences(doubt, q.Advice)), command: q.Command})
 }
 
 const mayBeTooHigh = "offset may be too high"

@@ -108,6 +108,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 140 * time.Second, exitCode: 1, has: "MM2D-406", lacks: "MM2D-304"},
 		{rule: "too few in-sync replicas do not hide dropped records", scenario: flows.DrawWithPast(1600075),
 			delay: 130 * time.Second, exitCode: 1, has: "MM2D-119.*MM2D-123"},
+		{rule: "exit code 3 has its question beside a warning of duplicates", scenario: flows.DrawWithPast(1600030),
+			delay: 285 * time.Second, input: flows.TwoAddresses, exitCode: 3, has: "MM2D-402.*is still renewed.*--connect-url"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -45,8 +45,9 @@ func isLeftOpenByFindings(b *body, verdict finding.Verdict, q *finding.OpenQuest
 	if q == nil || mayBeStopped || verdict != finding.VerdictDegraded && verdict != finding.VerdictUnknown {
 		return false
 	}
+	isOnlyDoubt := !b.Answer().HasGroupAtRisk() // no row would say why the exit code is not 0
 	return slices.ContainsFunc(b.Groups, func(g finding.GroupOutcome) bool {
-		isUndecided := g.Outcome == finding.OutcomeUnknown || g.Stalled
+		isUndecided := g.Outcome == finding.OutcomeUnknown || g.Stalled || isOnlyDoubt
 		return g.Flow == q.Flow && g.Group == q.Subject.Group && isUndecided && g.Code == 0
 	})
 }
