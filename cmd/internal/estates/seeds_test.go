@@ -110,6 +110,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 130 * time.Second, exitCode: 1, has: "MM2D-119.*MM2D-123"},
 		{rule: "exit code 3 has its question beside a warning of duplicates", scenario: flows.DrawWithPast(1600030),
 			delay: 285 * time.Second, input: flows.TwoAddresses, exitCode: 3, has: "MM2D-402.*is still renewed.*--connect-url"},
+		{rule: "the worker is asked before the log while the group filter is unknown", scenario: flows.DrawWithPast(1600027),
+			delay: 248 * time.Second, input: flows.TwoAddresses, exitCode: 3, has: "leaves the group out.*--connect-url", lacks: `mm2\.log`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -184,6 +184,7 @@ func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 		{!mayWork && standing.ChainOf(row).Commit.Forgotten != tristate.No, "a restart has lost the checkpoint of this lagging group, as before 3.7.1 (KAFKA-15905)"},
 		{row.HasRunOnTarget(), "the group had members on " + f.Target + " until a moment ago"},
 		{!mayWork && mayHaveStopped, f.Target + " rejects the commit, or the checkpoint task has stopped"},
+		{isPassedOver && !row.GroupFilterDecision().Known, "groups or groups.exclude now leaves the group out"},
 		{isPassedOver && f.Dst.MayDenyByACL(), "an ACL on " + f.Target + " denies MirrorMaker 2 Read on group " + row.Group + " or on " + row.TargetTopicName},
 		{isPassedOver, f.Target + " rejects the commit for a reason that MirrorMaker 2 logs"},
 		{mayWork && mayBeOff, "group offset sync has stopped, or was turned off, since its last commit"},
@@ -194,6 +195,9 @@ func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
 // questionOnPassedOverCommit is for a late commit while group offset sync is seen to work. Waiting would not show the cause.
 func questionOnPassedOverCommit(row flow.GroupPartition) *finding.OpenQuestion {
 	f, q := row.Flow, questionOn(row, guessesForUncommittedCheckpoint(row))
+	if f.LacksConnectURL() && !row.GroupFilterDecision().Known { // the worker has the group filter, and the release
+		return q
+	}
 	if f.Dst.MayDenyByACL() && standing.ChainOf(row).Commit.Forgotten != tristate.Yes {
 		q.Advice = "List the ACLs on " + f.Target + ". MirrorMaker 2 needs Read on the group and on its topics:"
 		q.Command = fmt.Sprintf("kafka-acls.sh --bootstrap-server %s --list --resource-pattern-type match --group %s --topic %s",
