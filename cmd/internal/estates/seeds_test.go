@@ -112,6 +112,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 285 * time.Second, input: flows.TwoAddresses, exitCode: 3, has: "MM2D-402.*is still renewed.*--connect-url"},
 		{rule: "the worker is asked before the log while the group filter is unknown", scenario: flows.DrawWithPast(1600027),
 			delay: 248 * time.Second, input: flows.TwoAddresses, exitCode: 3, has: "leaves the group out.*--connect-url", lacks: `mm2\.log`},
+		{rule: "a checkpoint may be committed again after its offset was deleted", scenario: flows.DrawWithPast(1600012),
+			delay: 26 * time.Second, isCured: true, input: flows.TwoAddresses, exitCode: 3, has: "^PENDING"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

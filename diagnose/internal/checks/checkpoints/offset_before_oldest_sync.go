@@ -66,7 +66,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	wasTranslated := hasCheckpoint && checkpoint.Upstream <= sourceOffset
 	mayBeExact := targetOffset <= translation.MaxTargetOffset || outcome.IsExcusedByCompaction(row)
 	skipsNothing := targetOffset >= 0 && (wasTranslated || mayBeExact)
-	hasSafeOffset := skipsNothing || wasTranslated && taskHoldsCheckpoint(row.Flow, checkpoint)
+	hasSafeOffset := skipsNothing || wasTranslated && (taskHoldsCheckpoint(row.Flow, checkpoint) || mayStillBeCommitted(row))
 	isFarBehind := wasTranslated && isOutdatedInPaste(row.Flow.Model, sourceOffset-checkpoint.Upstream)
 	if hasSafeOffset && !isFarBehind && !offsetbounds.HasConsumedPastTargetOffset(row) {
 		return nil
@@ -125,6 +125,13 @@ func taskHoldsCheckpoint(f *flow.Flow, c snapshot.Checkpoint) bool {
 	}
 	sy, _ := f.Syncs.Get()
 	return sy.Records < sy.End-sy.Start
+}
+
+// mayStillBeCommitted reports whether the next group offset sync will show if the task holds the group's checkpoint.
+func mayStillBeCommitted(row flow.GroupPartition) bool {
+	releases := row.Flow.PossibleReleases()
+	isKnownToForget := releases.LoseSyncsAtRestart() || releases.KeepOnlyNewestSync()
+	return standing.ChainOf(row).Commit.State == standing.Waiting && !isKnownToForget
 }
 
 // untranslatableOffset is a committed offset on the source that is below the oldest usable offset sync.
