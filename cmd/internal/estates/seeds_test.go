@@ -114,6 +114,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 248 * time.Second, input: flows.TwoAddresses, exitCode: 3, has: "leaves the group out.*--connect-url", lacks: `mm2\.log`},
 		{rule: "a checkpoint may be committed again after its offset was deleted", scenario: flows.DrawWithPast(1600012),
 			delay: 26 * time.Second, isCured: true, input: flows.TwoAddresses, exitCode: 3, has: "^PENDING"},
+		{rule: "no wait brings back the records of a recreated target topic", scenario: flows.DrawWithPast(1600108),
+			delay: 46 * time.Second, group: "smoke-test", exitCode: 1, has: "Fix Let the group consume on a", lacks: "Once the records"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

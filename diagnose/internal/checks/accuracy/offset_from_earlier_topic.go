@@ -176,6 +176,12 @@ func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	case kindOldTarget:
 		return []repair.Fix{repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))}
 	case kindNotTranslated:
+		if p.hasLostRecordsWithTarget() {
+			text := fmt.Sprintf("Let the group consume on %s before it moves to %s. The records of the deleted topic come back "+
+				"only if you replicate the topic again.", f.Source, f.Target)
+			again := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))
+			return append(repair.KafkaFix(text, repair.NextCommitWaitMs(f)), again)
+		}
 		text := fmt.Sprintf("Do not fail over yet. Once the records of the new topic are on %s, set the group's "+
 			"offset with mm2doctor translate, while the group is empty there.", f.Target)
 		return repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...))
@@ -184,6 +190,16 @@ func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 		"syncs. Until then, make sure that any group that arrives later has its offset in the new topic on %s "+
 		"before it fails over.", p.row.Topic, p.row.Part, f.Source)
 	return repair.MM2Fix(text, 0)
+}
+
+// hasLostRecordsWithTarget reports whether replication has gone on in the new target topic from above the group's commit.
+func (p partitionOfRecreatedTopic) hasLostRecordsWithTarget() bool {
+	syncs := p.row.SyncSummary().OrZero()
+	if syncs == nil || syncs.LastRewind == nil {
+		return false
+	}
+	isOnlyOfTarget := p.evidence.HasSyncsOfOldTarget() && !p.evidence.HasSyncsOfOldSource()
+	return isOnlyOfTarget && p.row.SourceOffset().OrZero() < syncs.LastRewind.After.Upstream
 }
 
 func resetOnSourceFix(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
