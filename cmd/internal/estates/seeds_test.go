@@ -116,6 +116,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 26 * time.Second, isCured: true, input: flows.TwoAddresses, exitCode: 3, has: "^PENDING"},
 		{rule: "no wait brings back the records of a recreated target topic", scenario: flows.DrawWithPast(1600108),
 			delay: 46 * time.Second, group: "smoke-test", exitCode: 1, has: "Fix Let the group consume on a", lacks: "Once the records"},
+		{rule: "connectors that disagree have no mm2.properties", scenario: flows.DrawWithPast(1600081),
+			delay: 32 * time.Second, input: flows.TwoAddresses, exitCode: 1, has: "target on the checkpoint connector", lacks: `mm2\.properties`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

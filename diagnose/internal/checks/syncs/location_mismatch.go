@@ -145,6 +145,10 @@ func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
 	if written == "target" {
 		on, free = f.Target, "source"
 	}
+	if f.Mode == mm2.ModeDiscovered && f.LacksConnectURL() && !reverseFlowWritesSyncsOn(f, on) { // there is no mm2.properties to edit
+		return repair.KafkaFix("Set offset-syncs.topic.location = "+written+" on the checkpoint connector, as on the source connector. "+
+			"With the configuration or --connect-url, diagnose shows the command.", wait)
+	}
 	if !reverseFlowWritesSyncsOn(f, on) {
 		steps := append([]repair.Step{repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, written)}, repair.StrandedOffsetsSteps(f)...)
 		return repair.MM2Fix("Give both connectors the same offset-syncs.topic.location.", wait, steps...)
