@@ -113,7 +113,7 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 	flowFrom := func(a string) snapshot.Flow {
 		props := readTopicNamingProperties(ctx, p, dst, a)
 		b := cmp.Or(p.TargetAlias, targetAlias(src, dst, a, props, beats))
-		return search.complete(ctx, discoveredFlow(src, dst, a, b, props))
+		return search.complete(ctx, discoveredFlow(withoutUnusedSyncsTopic(ctx, p, src, dst, a, b), dst, a, b, props))
 	}
 	for _, a := range candidates {
 		if f := flowFrom(a); f.Target != "" {
