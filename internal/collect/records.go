@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/topiccache"
@@ -86,7 +87,26 @@ func (c *collector) readSyncs(ctx context.Context, f *snapshot.Flow) {
 	}
 	f.Syncs = c.summarizeSyncs(ctx, c.byAlias[f.SyncsCluster], f)
 	f.MisplacedSyncsTopic = c.locateTopic(ctx, other, mm2.OffsetSyncsTopic(alias, f.Policy.InternalSeparator))
+	if written := f.MisplacedSyncsTopic.OrZero(); isOnlyOtherTopicWritten(f) {
+		unused := c.locateTopic(ctx, c.byAlias[f.SyncsCluster], f.SyncsTopic)
+		f.SyncsCluster, f.SyncsTopic, f.MisplacedSyncsTopic = written.Cluster, written.Topic, unused
+		f.Syncs = c.summarizeSyncs(ctx, other, f)
+	}
 	c.readOppositeSyncs(ctx, f)
+}
+
+// isOnlyOtherTopicWritten reports whether the checkpoint connector's offset-syncs topic has never had a record, because the running
+// source connector is set to write on the other cluster. Its offset syncs show what else is wrong with the flow.
+func isOnlyOtherTopicWritten(f *snapshot.Flow) bool {
+	running, other := f.RunningConfig.OrZero(), f.MisplacedSyncsTopic.OrZero()
+	if f.Syncs.Unknown() || f.Syncs.OrZero().End > 0 || other.Records == 0 || len(running.Several) > 0 {
+		return false
+	}
+	locationIn := func(entries []snapshot.ConfigEntry) string {
+		return lists.FindOrZero(entries, func(e snapshot.ConfigEntry) bool { return e.Key == mm2.KeyOffsetSyncsLocation }).Value
+	}
+	writer, reader := locationIn(running.Source), locationIn(running.Checkpoint)
+	return writer != "" && reader != "" && writer != reader
 }
 
 // readOppositeSyncs reads the offset syncs of an opposite flow that is not selected, or not in the input at all. Nothing

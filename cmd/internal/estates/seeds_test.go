@@ -118,6 +118,10 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 46 * time.Second, group: "smoke-test", exitCode: 1, has: "Fix Let the group consume on a", lacks: "Once the records"},
 		{rule: "connectors that disagree have no mm2.properties", scenario: flows.DrawWithPast(1600081),
 			delay: 32 * time.Second, input: flows.TwoAddresses, exitCode: 1, has: "target on the checkpoint connector", lacks: `mm2\.properties`},
+		{rule: "an offset-syncs topic that nobody reads still shows a topic that the filter has lost", scenario: flows.Draw(1500008),
+			delay: 30 * time.Second, exitCode: 1, has: "MM2D-102.*payments was replicated before|payments was replicated before.*MM2D-102"},
+		{rule: "and a recreated source topic", scenario: flows.Draw(1500032),
+			delay: 30 * time.Second, exitCode: 1, has: "MM2D-102.*MM2D-113|MM2D-113.*MM2D-102"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
