@@ -24,13 +24,21 @@ func ReturnWorkers(f *flow.Flow) string {
 // HasTraceOfOppositeFlow reports whether a flow in the opposite direction may exist. The age of a trace settles nothing,
 // since a flow writes no offset syncs while its topics are idle.
 func HasTraceOfOppositeFlow(f *flow.Flow) bool {
-	return hasSecondSyncsTopic(f) || hasSyncsOfOtherFlow(f) || ReturnWorkers(f) != ""
+	return hasSecondSyncsTopic(f) && !isCreatedByReader(f) || hasSyncsOfOtherFlow(f) || ReturnWorkers(f) != ""
 }
 
 // hasSecondSyncsTopic reports whether the opposite flow's offset-syncs topic exists. If the flow lacks its own, that
 // topic shows a wrong offset-syncs.topic.location instead.
 func hasSecondSyncsTopic(f *flow.Flow) bool {
 	return f.MisplacedSyncsTopic.Known() && !f.Syncs.Absent()
+}
+
+// isCreatedByReader reports whether the second offset-syncs topic is empty and not compacted. A source connector creates a compacted
+// topic, whereas a broker creates one with its defaults for a checkpoint task that looks in the wrong place.
+func isCreatedByReader(f *flow.Flow) bool {
+	second := f.MisplacedSyncsTopic.OrZero()
+	cluster := f.Model.Clusters[second.Cluster]
+	return second.Records == 0 && cluster != nil && cluster.TopicSetting(second.Topic, "cleanup.policy").OrZero().Value == "delete"
 }
 
 func hasSyncsOfOtherFlow(f *flow.Flow) bool {
