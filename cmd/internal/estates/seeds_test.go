@@ -122,6 +122,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 30 * time.Second, exitCode: 1, has: "MM2D-102.*payments was replicated before|payments was replicated before.*MM2D-102"},
 		{rule: "and a recreated source topic", scenario: flows.Draw(1500032),
 			delay: 30 * time.Second, exitCode: 1, has: "MM2D-102.*MM2D-113|MM2D-113.*MM2D-102"},
+		{rule: "a known release is not asked for", scenario: flows.Draw(1500073),
+			delay: 30 * time.Second, exitCode: 1, has: "KAFKA-14666", lacks: "--mm2-version|KAFKA-15905"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -44,7 +44,7 @@ func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts, 
 	case offsetbounds.KeepsUp(row) && !offsetbounds.KeepsUpWithinLimit(row):
 		return heldOffset
 	case standing.ChainOf(row).Commit.IsLeftToRest:
-		return cmp.Or(bugThatDropsSyncs(row), syncsMayBeLost)
+		return reasonForLostSyncs(row)
 	case origin == finding.FromIntervals:
 		return intervals
 	case lagMax >= flow.HugeOffsetLagMax:
@@ -77,9 +77,20 @@ func reasonForUnusedSync(row flow.GroupPartition) duplicatesReason {
 	releases := f.PossibleReleases()
 	mayHaveBug := releases.Version.IsZero() || releases.MayLoseSyncsAtRestart()
 	if start, isKnown := f.LastCheckpointTaskStartTime(); mayHaveBug && (!isKnown || start > row.CheckpointTime()) {
-		return syncsMayBeLost
+		return reasonForLostSyncs(row)
 	}
 	return lateCheckpoint
+}
+
+// reasonForLostSyncs takes a group whose task lacks an offset sync that the group has passed. It names the bug of a known release.
+func reasonForLostSyncs(row flow.GroupPartition) duplicatesReason {
+	switch releases := row.Flow.PossibleReleases(); {
+	case releases.KeepOnlyNewestSync():
+		return onlyNewestSync
+	case releases.LoseSyncsAtRestart():
+		return syncsLostInRestart
+	}
+	return cmp.Or(bugThatDropsSyncs(row), syncsMayBeLost)
 }
 
 // lacksSyncForLastRecords holds for a release that is known to have KAFKA-15906, if offset syncs come for other partitions.
