@@ -320,9 +320,8 @@ func createConnectorFix(f *flow.Flow) []repair.Fix {
 			"client settings, on the target's kafkaCluster (aws kafkaconnect create-connector)"
 		step.Command, step.UndoCommand = "", ""
 	}
-	text := "Create the checkpoint connector, with the same aliases, topics, policy and offset-syncs location as the " +
-		"source connector, and with the same client settings for the two clusters."
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), step)
+	steps := append([]repair.Step{step}, repair.StrandedOffsetsSteps(f)...)
+	return repair.MM2Fix("Create the checkpoint connector, with the source connector's settings.", repair.RestartToFirstCommitMs(f), steps...)
 }
 
 // newConnectorSettings returns the configuration of a checkpoint connector, including the settings that it must share
