@@ -24,7 +24,9 @@ func (p *printer) sayNotes(s *statements) {
 		}
 	}
 	cautions := p.report.Summary.Cautions
-	asksForFix := p.report.Summary.Verdict == finding.VerdictBroken || p.answer.Lead != nil && p.answer.HasGroupAtRisk()
+	isOpen := p.answer.HasGroupAtRisk() || p.report.Summary.Verdict == finding.VerdictUnknown
+	asksForRead := p.answer.Lead == nil && p.report.Summary.NeedsRead && p.answer.HasGroupAtRisk()
+	asksForFix := p.report.Summary.Verdict == finding.VerdictBroken || p.answer.Lead != nil && isOpen || asksForRead
 	if p.opts.Verbose || !asksForFix { // otherwise nothing is promised that they could limit
 		cautions = slices.Concat(cautions, p.report.Summary.Reservations)
 	}
@@ -35,7 +37,7 @@ func (p *printer) sayNotes(s *statements) {
 		notes = slices.Concat(notes, p.report.Summary.Remarks, p.describeNotices())
 	}
 	notes = append(notes, p.describeMissingGroups())
-	if p.answer.Lead == nil && p.answer.Stop == nil && p.report.OpenQuestion == nil && !p.answer.IsPending(p.report) {
+	if p.answer.Lead == nil && p.answer.Stop == nil && p.report.OpenQuestion == nil && !p.answer.IsPending(p.report) && !asksForRead {
 		notes = append(notes, p.describeActivity(), withPrefix("Not checked: ", strings.Join(p.listNotChecked(), "; ")))
 	}
 	for _, note := range slices.Concat(notes, p.describePastedInput()) {

@@ -124,6 +124,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 30 * time.Second, exitCode: 1, has: "MM2D-102.*MM2D-113|MM2D-113.*MM2D-102"},
 		{rule: "a known release is not asked for", scenario: flows.Draw(1500073),
 			delay: 30 * time.Second, exitCode: 1, has: "KAFKA-14666", lacks: "--mm2-version|KAFKA-15905"},
+		{rule: "a screen that asks for Read promises nothing, and needs no reservations", scenario: flows.DrawWithPast(1600068),
+			delay: 223 * time.Second, exitCode: 3, has: "Fix Grant mm2doctor Read", lacks: "Not checked|Records in doubt"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
