@@ -90,7 +90,7 @@ func GrantReadSteps(f *flow.Flow) []Step {
 	if !offsetbounds.IsReadDenied(f) {
 		return nil
 	}
-	return []Step{ManualStep{Text: "grant mm2doctor Read on the replicated topics of both clusters (mm2doctor acls prints the commands)"}}
+	return []Step{ManualStep{Text: "grant mm2doctor Read on the replicated topics (mm2doctor acls)"}}
 }
 
 // mayCommitOnSource is also true of a job that uses assign(). It never has members, so one snapshot does not show whether it runs.

@@ -37,7 +37,12 @@ func (d FilterDecision) ExclusionReason(what string) string {
 		}
 		return s
 	}
-	return "`" + d.Entry.Key + " = " + d.Entry.Value + "` (" + ConfigOrigin(d.Entry) + ") has no pattern that matches the whole " + what
+	const longestQuotedList = 60 // the fix shows a longer one
+	setting := d.Entry.Key
+	if len(d.Entry.Value) <= longestQuotedList {
+		setting += " = " + d.Entry.Value
+	}
+	return "`" + setting + "` (" + ConfigOrigin(d.Entry) + ") has no pattern that matches the whole " + what
 }
 
 type filters struct {

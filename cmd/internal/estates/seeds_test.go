@@ -126,6 +126,8 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 			delay: 30 * time.Second, exitCode: 1, has: "KAFKA-14666", lacks: "--mm2-version|KAFKA-15905"},
 		{rule: "a screen that asks for Read promises nothing, and needs no reservations", scenario: flows.DrawWithPast(1600068),
 			delay: 223 * time.Second, exitCode: 3, has: "Fix Grant mm2doctor Read", lacks: "Not checked|Records in doubt"},
+		{rule: "a long list of groups is printed once", scenario: flows.DrawWithPast(1600014),
+			delay: 35 * time.Second, exitCode: 1, has: "`groups` .running configuration. has no pattern.*booking, billing", lacks: "booking,billing"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

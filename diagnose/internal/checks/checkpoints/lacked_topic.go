@@ -103,7 +103,7 @@ func topicsOfRows(rows []flow.GroupPartition) []string {
 }
 
 // maxIgnoreEntries is the number of entries above which one for each topic is easier to read than one for each group and topic.
-const maxIgnoreEntries = 3
+const maxIgnoreEntries = 2
 
 // acceptTopicsFix gives the line that accepts that the groups of the rows lack their topics.
 func acceptTopicsFix(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {

@@ -104,9 +104,9 @@ func badRecordsAreOld(c snapshot.CheckpointSummary) bool {
 // unreadableCheckpointsFinding returns a finding about undecodable records in the checkpoints topic. The caller adds
 // the cause.
 func unreadableCheckpointsFinding(f *flow.Flow, c snapshot.CheckpointSummary) *finding.Finding {
-	fd := &finding.Finding{
-		Consequence: "Since version 3.7.1, MirrorMaker 2 skips unreadable checkpoints on startup. If such a record " +
-			"has a null value, MirrorMaker 2 fails to load its earlier checkpoints, and starts without them.",
+	fd := &finding.Finding{Consequence: "Since version 3.7.1, MirrorMaker 2 skips unreadable checkpoints on startup."}
+	if hasNullRecord(c.BadRecords) {
+		fd.Consequence = "Since version 3.7.1, a record with a null value makes MirrorMaker 2 start without its earlier checkpoints."
 	}
 	if c.BadCount > 0 {
 		addBadRecordEvidence(fd, c.Topic, c.BadRecords, c.BadCount)
