@@ -159,26 +159,42 @@ func TestScreensOfDrawnEstates(t *testing.T) {
 }
 
 func TestFollowingTheFixesOfDrawnEstates(t *testing.T) {
+	const healed = ".*still harmed: nobody"
 	for _, c := range []struct {
 		rule       string
-		seed       uint64
+		scenario   *flows.Scenario
 		has, lacks string
 	}{
-		{"a one-off is asked about without the release", 900001, "may need none", "MM2_VERSION"},
-		{"follow is not advised for an offset that it holds", 1100050, "It has the offset of the state file", "MM2D-408"},
+		{"a one-off is asked about without the release", flows.DrawWithPast(900001), "may need none" + healed, "MM2_VERSION"},
+		{"follow is not advised for an offset that it holds", flows.DrawWithPast(1100050), "It has the offset of the state file" + healed, "MM2D-408"},
+		{"a rewind after a crash explains a lagging group's duplicates", flows.DrawWithPast(1600117), "MM2D-106" + healed, "mm2doctor follow"},
+		{"a state file does not turn the records of a recreated topic into skips", flows.DrawWithPast(1600077), `MM2D-113.*state\.json`, "MM2D-404"},
+		{"a question keeps the state file", flows.DrawWithPast(1600074), `state\.json --mm2-version`, `properties --mm2-version`},
+		{"an empty topic that a checkpoint task has created is no sign of a loop", flows.Draw(1500008), "MM2D-204" + healed, "MM2D-407"},
+		{"a new checkpoint connector on 3.6.2 comes with the offsets of stopped groups", flows.Draw(1500194), "MM2D-208" + healed, "MM2D-206"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
-			s := flows.DrawWithPast(c.seed)
-			begin, _ := healingStart(s, s.Outcome())
-			h, err := heal(s, begin, t.TempDir())
+			begin, _ := healingStart(c.scenario, c.scenario.Outcome())
+			h, err := heal(c.scenario, begin, t.TempDir())
 			if err != nil {
 				t.Fatal(err)
 			}
-			if screens := h.log.String(); !shows(screens, c.has+".*still harmed: nobody") || shows(screens, c.lacks) {
-				t.Errorf("want %q, no %q, and no harm at the end:\n%s", c.has, c.lacks, screens)
+			if screens := h.log.String(); !shows(screens, c.has) || shows(screens, c.lacks) {
+				t.Errorf("want %q, and no %q:\n%s", c.has, c.lacks, screens)
 			}
 		})
+	}
+}
+
+// Its gaps fit the markers, but the group will not pass them for minutes.
+func TestLaggingGroupIsNotExcusedFromRecordsThatMayBeDropped(t *testing.T) {
+	lagging := flows.App{Group: "warehouse", Kind: flows.Running, Topics: []string{"payments"}, Lag: 8 * time.Minute}
+	s := flows.DrawWith(nil, 1)
+	s.Release, s.Apps, s.HidesRecords = "3.9.1", []flows.App{lagging}, true
+	s.Plantings = []flows.Planting{{Cause: flows.CauseNamed("records are dropped among transactions"), At: s.WarmUp, App: lagging}}
+	if got := screenAt(t, s, s.PlantedAt()+time.Minute, s.OwnInput()); got.exitCode == 0 || !shows(got.text, "MM2D-123") {
+		t.Errorf("want MM2D-123, and no exit code 0:\n%s", got.text)
 	}
 }
 
