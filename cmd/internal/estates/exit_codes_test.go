@@ -208,6 +208,7 @@ var knownFalseExit0WithPast = map[uint64]bool{
 	900198:  false, // with --group, dropped records that may not be read, and whose offset syncs are compacted
 	900438:  false, // with --group, a quiet group while the only worker is replaced
 	1100317: true,  // with two addresses and --group, a topic has just been dropped, and neither it nor the worker's topics may be read
+	1400066: true,  // with two addresses, a lagging group has just been excluded, and the worker's topics may not be read
 }
 
 func TestKnownFalseExitCodes0WithPast(t *testing.T) {
