@@ -170,6 +170,7 @@ func TestFollowingTheFixesOfDrawnEstates(t *testing.T) {
 		{"a rewind after a crash explains a lagging group's duplicates", flows.DrawWithPast(1600117), "MM2D-106" + healed, "mm2doctor follow"},
 		{"a state file does not turn the records of a recreated topic into skips", flows.DrawWithPast(1600077), `MM2D-113.*state\.json`, "MM2D-404"},
 		{"a question keeps the state file", flows.DrawWithPast(1600074), `state\.json --mm2-version`, `properties --mm2-version`},
+		{"no offset makes up for the records of a recreated topic", flows.DrawWithPast(1700103), "Let the group consume" + healed, "--group smoke-test"},
 		{"an empty topic that a checkpoint task has created is no sign of a loop", flows.Draw(1500008), "MM2D-204" + healed, "MM2D-407"},
 		{"a new checkpoint connector on 3.6.2 comes with the offsets of stopped groups", flows.Draw(1500194), "MM2D-208" + healed, "MM2D-206"},
 	} {

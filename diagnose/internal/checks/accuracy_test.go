@@ -193,7 +193,7 @@ func TestRecreatedTopicDetection(t *testing.T) {
 	}{
 		{"nothing", func(s *snapshot.Snapshot) {}, 0},
 		{"a sync of the last record of the copy", func(s *snapshot.Snapshot) { end(s, 1, "a.orders", 1790) }, 0},
-		{"one record less", func(s *snapshot.Snapshot) { end(s, 1, "a.orders", 1789) }, finding.Warning},
+		{"one record less", func(s *snapshot.Snapshot) { end(s, 1, "a.orders", 1789) }, finding.Error}, // a group has yet to consume it
 		{"the source ends before a sync; its positions are of before", func(s *snapshot.Snapshot) { end(s, 0, "orders", 1000) }, finding.Error},
 		{"a position beyond the source's end alone", func(s *snapshot.Snapshot) { setCommittedOffset(s, 0, "app-00", "orders", 1, 5000) }, 0},
 		{"downstream back, upstream on", func(s *snapshot.Snapshot) {
@@ -201,6 +201,14 @@ func TestRecreatedTopicDetection(t *testing.T) {
 				p.Rewinds, p.LastRewind = 1, &snapshot.OffsetSyncRewind{Before: snapshot.Sync{Upstream: 1500, Downstream: 1900, Offset: 150}, After: snapshot.Sync{Upstream: 1549, Downstream: 1549, Offset: 180}}
 			})
 		}, finding.Info}, // the source and target offsets are in the recreated topic
+		{"the same, and the group has yet to consume a record of the deleted topic", func(s *snapshot.Snapshot) {
+			setCommittedOffset(s, 0, "app-00", "orders", 1, 1400)
+			setCommittedOffset(s, 1, "app-00", "a.orders", 1, 0)
+			partition1(s, func(p *snapshot.PartitionSyncs) {
+				before, after := snapshot.Sync{Upstream: 1500, Downstream: 1900, Offset: 150}, snapshot.Sync{Upstream: 1549, Downstream: 0, Offset: 180}
+				p.Rewinds, p.LastRewind = 1, &snapshot.OffsetSyncRewind{Before: before, After: after}
+			})
+		}, finding.Error},
 		{"the same again and again: two set-ups in one topic", func(s *snapshot.Snapshot) {
 			partition1(s, func(p *snapshot.PartitionSyncs) {
 				p.Rewinds, p.LastRewind = 7, &snapshot.OffsetSyncRewind{Before: snapshot.Sync{Upstream: 1500, Downstream: 1600, Offset: 150}, After: snapshot.Sync{Upstream: 1549, Downstream: 1549, Offset: 180}}

@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -34,6 +35,15 @@ func findRecreatedTopic(row flow.GroupPartition) check.Problem {
 		stale:    findStaleOffsets(row, evidence),
 		resumes:  outcome.Predict(row).Outcome == finding.OutcomeResumes,
 	}
+}
+
+// needsLostRecord reports whether the group has yet to consume a record that was deleted with the target topic, and that the
+// source still has. No offset on the target gives it that record.
+func needsLostRecord(row flow.GroupPartition, evidence flow.Recreation) bool {
+	lost := evidence.LostFromTarget
+	commit, hasCommit := row.SourceOffset().Value()
+	start, hasStart := row.SourcePartition().OrZero().Start.Value()
+	return lost != nil && hasCommit && hasStart && max(commit, start) <= lost.Upstream
 }
 
 // staleOffsets says which of a group's offsets provably refer to the earlier, deleted version of a recreated topic.
@@ -91,6 +101,8 @@ func IsProvenByTopicID(p check.Problem) bool {
 const (
 	kindOldSource = "of the old source" // an offset refers to the deleted source topic
 	kindOldTarget = "of the old copy"   // an offset refers to the deleted target topic
+	// kindLostRecords means that the group's offset is right, but it has yet to consume records that were deleted with the target topic.
+	kindLostRecords = "unconsumed records are lost"
 	// kindNotTranslated means that no offset provably belongs to the deleted topic, but the group is not known to
 	// resume correctly either.
 	kindNotTranslated = "not translated for the new topic"
@@ -104,6 +116,8 @@ func (p partitionOfRecreatedTopic) kind() string {
 		return kindOldSource
 	case !p.resumes:
 		return kindNotTranslated
+	case needsLostRecord(p.row, p.evidence):
+		return kindLostRecords
 	}
 	return ""
 }
@@ -127,6 +141,10 @@ func (p partitionOfRecreatedTopic) Finding() *finding.Finding {
 		fd.Cause += ". Also, " + p.stale.describe(row)
 		fd.Consequence = "The group's offsets refer to records that no longer exist. A consumer that starts from " +
 			"them is out of range, or skips the records written until the log has grown past its offset."
+	case kindLostRecords:
+		fd.Severity = finding.Error
+		fd.Cause += fmt.Sprintf(". The group has not consumed offset %d, which only %s still has", p.evidence.LostFromTarget.Upstream, f.Source)
+		fd.Consequence = "After a failover, the group would not get the records that were deleted with the target topic."
 	case kindNotTranslated:
 		if row.BacklogOfOldSource().Most > 0 && outcome.Predict(row).Obstacle != nil {
 			fd.Cause += ". The group may not have consumed the last records of the old topic, which only " + f.Target + " still has"
@@ -175,12 +193,11 @@ func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 		return resetOnSourceFix(f, rows)
 	case kindOldTarget:
 		return []repair.Fix{repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))}
+	case kindLostRecords:
+		return consumeOrReplicateAgainFixes(f, rows)
 	case kindNotTranslated:
-		if p.hasLostRecordsWithTarget() {
-			text := fmt.Sprintf("Let the group consume on %s before it moves to %s. The records of the deleted topic come back "+
-				"only if you replicate the topic again.", f.Source, f.Target)
-			again := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))
-			return append(repair.KafkaFix(text, repair.NextCommitWaitMs(f)), again)
+		if slices.ContainsFunc(check.ProblemsOfType[partitionOfRecreatedTopic](m), partitionOfRecreatedTopic.hasLostRecordsWithTarget) {
+			return consumeOrReplicateAgainFixes(f, rows)
 		}
 		text := fmt.Sprintf("Do not fail over yet. Once the records of the new topic are on %s, set the group's "+
 			"offset with mm2doctor translate, while the group is empty there.", f.Target)
@@ -200,6 +217,13 @@ func (p partitionOfRecreatedTopic) hasLostRecordsWithTarget() bool {
 	}
 	isOnlyOfTarget := p.evidence.HasSyncsOfOldTarget() && !p.evidence.HasSyncsOfOldSource()
 	return isOnlyOfTarget && p.row.SourceOffset().OrZero() < syncs.LastRewind.After.Upstream
+}
+
+func consumeOrReplicateAgainFixes(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
+	text := fmt.Sprintf("Let the group consume on %s before it moves to %s. The records of the deleted topic come back "+
+		"only if you replicate the topic again.", f.Source, f.Target)
+	again := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))
+	return append(repair.KafkaFix(text, repair.NextCommitWaitMs(f)), again)
 }
 
 func resetOnSourceFix(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
