@@ -144,6 +144,13 @@ func (row GroupPartition) TargetLogEndOffset() (int64, bool) {
 	return end, st == snapshot.Known
 }
 
+// HasCheckpointBeyondLogEnd reports whether the group's checkpoint is above the log end offset of the target partition. It is false
+// if there is no checkpoint, or if either is unknown.
+func (row GroupPartition) HasCheckpointBeyondLogEnd() bool {
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	return hasCheckpoint && checkpoint.Downstream > row.TargetEnd().ValueOr(UnboundedOffset)
+}
+
 const CheckpointAndTargetOffsetFacts = finding.PartitionCheckpoint | finding.TargetOffset
 
 // CompareTargetWithCheckpoint returns the group's checkpoint and its committed offset on the target. has says whether

@@ -257,10 +257,6 @@ func hasForgottenCheckpoint(row flow.GroupPartition) bool {
 
 func lacksCheckpoint(row flow.GroupPartition) bool { return !row.Checkpoint().Known() }
 
-func hasCheckpointBeyondLogEnd(row flow.GroupPartition) bool {
-	return row.Checkpoint().OrZero().Downstream > row.TargetEnd().ValueOr(flow.UnboundedOffset)
-}
-
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {
 	return row.Checkpoint().Known() && row.TargetOffset().Absent()
 }

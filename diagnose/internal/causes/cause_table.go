@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -174,7 +175,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 		{codes.ReplicatedFromTheMiddle, whenPartition(isInGapOfRecreatedSource)},
 	},
 	codes.TargetBehindCheckpoint: {
-		{codes.OffsetFromEarlierTopic, whenPartition(hasCheckpointBeyondLogEnd)},
+		{codes.OffsetFromEarlierTopic, whenPartition(flow.GroupPartition.HasCheckpointBeyondLogEnd)},
 		{codes.SourceConnectorNotWorking, nil},
 		{codes.PartitionLeaderless, isCoordinatorLeaderless},
 		{codes.InternalTopicFragile, isConsumerOffsetsBelowMinISR},

@@ -73,8 +73,7 @@ func findStaleOffsets(row flow.GroupPartition, evidence flow.Recreation) (stale 
 		}
 	}
 
-	checkpoint, hasCheckpoint := row.Checkpoint().Value()
-	stale.checkpointBeyondEnd = hasCheckpoint && checkpoint.Downstream > end
+	stale.checkpointBeyondEnd = row.HasCheckpointBeyondLogEnd()
 	if hasSourceOffset && !stale.checkpointBeyondEnd {
 		if next, ok := row.NextTranslation(sourceOffset); ok && next > end {
 			stale.translationBeyondEnd = next
