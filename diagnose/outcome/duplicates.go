@@ -1,8 +1,6 @@
 package outcome
 
 import (
-	"cmp"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
@@ -46,7 +44,7 @@ func ExcessOf(row flow.GroupPartition) Excess {
 
 // excessOfRounding takes more duplicates than the default limit, which no pending checkpoint removes.
 func excessOfRounding(row flow.GroupPartition, lasting *finding.CountRange) Excess {
-	f, ageMs := row.Flow, AgeOfBasisMs(row)
+	f, ageMs := row.Flow, standing.AgeOfBasisMs(row)
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	lag := row.SyncSummary().OrZero().Newest.Upstream - row.SourceOffset().OrZero()
 	// Since 3.7.0, each offset flush writes an offset sync whatever the setting says (KAFKA-15906).
@@ -113,18 +111,6 @@ func frozenAfterMs(f *flow.Flow) int64 {
 	return intervals * max(f.CheckpointRound().Ms(), defaultIntervalMs)
 }
 
-// AgeOfBasisMs returns the least age of the offset sync on which the group's next offset on the target rests. A snapshot
-// keeps only some offset syncs, so a later one or the checkpoint may have to stand in for it.
-func AgeOfBasisMs(row flow.GroupPartition) int64 {
-	model := row.Flow.Model
-	offset := max(row.TargetOffset().OrZero(), row.PendingCommit(row.SourceOffset().OrZero()))
-	writtenAt := model.WriteTime(cmp.Or(row.ReplicatedBeyondSince(offset-1), row.SyncSummary().OrZero().Newest.Time))
-	if checkpoint, exists := row.Checkpoint().Value(); exists && checkpoint.Downstream == offset {
-		writtenAt = min(writtenAt, row.CheckpointTime())
-	}
-	return model.SnapshotStartMs - writtenAt
-}
-
 var duplicatePartsCache flow.Cache[finding.DuplicateParts]
 
 // SplitDuplicates sorts the parts of the chain's difference by what would shrink them.
@@ -164,5 +150,5 @@ func isCheckpointDue(row flow.GroupPartition) bool {
 // not renew it.
 func WasFrozenBeforeStop(row flow.GroupPartition) bool {
 	f := row.Flow
-	return AgeOfBasisMs(row)-(f.Model.SnapshotStartMs-f.LastCheckpointTime()) > frozenAfterMs(f) && ExcessOf(row) >= Frozen
+	return standing.AgeOfBasisMs(row)-(f.Model.SnapshotStartMs-f.LastCheckpointTime()) > frozenAfterMs(f) && ExcessOf(row) >= Frozen
 }

@@ -6,6 +6,7 @@
 //   - LaterAliasOf: whether it goes on under another source alias.
 //   - GroupOf: where a group lives, and whether it has moved. RosterOf lists the groups that a flow no longer protects.
 //   - RowOf: what a group has done in one partition of the target.
+//   - LagOf: whether it has reached the records that were replicated last. AgeOfBasisMs dates the offset sync that shows it.
 //   - ChainOf: the four links by which its offset gets there. JobsOf says the same for the whole flow, and DeadlinesOf how long
 //     each step may take.
 //

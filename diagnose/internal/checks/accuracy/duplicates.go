@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -102,7 +103,7 @@ func (p manyDuplicates) describeExcess() string {
 	case p.excess == outcome.Coarse && model.IsFromPaste():
 		return text
 	case p.excess == outcome.Frozen, p.excess == outcome.Coarse:
-		return text + ", where its offset rests on an offset sync from " + finding.FormatAge(outcome.AgeOfBasisMs(row)) + " ago"
+		return text + ", where its offset rests on an offset sync from " + finding.FormatAge(standing.AgeOfBasisMs(row)) + " ago"
 	case p.excess == outcome.NoExcess:
 		return text
 	case model.HasGivenDuplicatesLimit():

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -54,7 +53,8 @@ func findDroppedRecords(row flow.GroupPartition) check.Problem {
 	}
 	// A transactional topic always has such holes near its end, and a group that keeps up is about to pass them.
 	hasTransactions := row.HoleExcuse() == loss.Markers || row.HoleExcuse() == loss.Aborts
-	if fitsMarkers := hasTransactions && !slices.ContainsFunc(holes, loss.Hole.ExceedsMarkers); p.lost == nil && fitsMarkers && keepsUp(row) {
+	fitsMarkers := hasTransactions && !slices.ContainsFunc(holes, loss.Hole.ExceedsMarkers)
+	if p.lost == nil && fitsMarkers && standing.LagOf(row) == standing.AtRecentRecords {
 		return nil
 	}
 	if len(holes) > 0 {
@@ -64,15 +64,6 @@ func findDroppedRecords(row flow.GroupPartition) check.Problem {
 		})
 	}
 	return p
-}
-
-// keepsUp reports whether a group runs, and has reached records that were replicated within the last few intervals.
-func keepsUp(row flow.GroupPartition) bool {
-	if !row.IsRunningOnSource() || !row.SyncSummary().Known() {
-		return false
-	}
-	deadlines := standing.DeadlinesOf(row.Flow)
-	return !deadlines.OffsetSync.Then(deadlines.Checkpoint).IsExceededBy(outcome.AgeOfBasisMs(row))
 }
 
 // precedeReplication reports whether the records lie before the first one that was replicated into this target topic. Those
