@@ -56,11 +56,15 @@ func (f *Flow) HasSyncedAnyGroup() bool {
 	})
 }
 
+var standbyOffsetsCache Cache[bool]
+
 // HasStandbyOffsets reports whether some group, selected or not, has an offset in a replica without having run on the target.
 // Unlike HasSyncedAnyGroup, it needs no checkpoint.
 func (f *Flow) HasStandbyOffsets() bool {
-	return slices.ContainsFunc(f.Dst.Groups().OrZero(), func(g snapshot.Group) bool {
-		return len(f.TopicsWithTargetOffset(g.ID)) > 0 && !f.Dst.GroupHasConsumed(g.ID)
+	return standbyOffsetsCache.PerFlow(f, func(f *Flow) bool {
+		return slices.ContainsFunc(f.Dst.Groups().OrZero(), func(g snapshot.Group) bool {
+			return len(f.TopicsWithTargetOffset(g.ID)) > 0 && !f.Dst.GroupHasConsumed(g.ID)
+		})
 	})
 }
 
