@@ -40,5 +40,5 @@ func (c *Cluster) DeniesToMM2Doctor(op access.Operation) bool {
 // MayDenyByACL is false only if the cluster is known to have no authorizer.
 func (c *Cluster) MayDenyByACL() bool {
 	_, unknown := c.Authorizer()
-	return unknown == nil || unknown.Code != snapshot.ReasonNoAuthorizer
+	return !unknown.HasCode(snapshot.ReasonNoAuthorizer)
 }

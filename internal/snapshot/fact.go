@@ -57,7 +57,7 @@ const ConnectAPI = "Connect REST"
 
 // IsWorkerSilent reports whether a Connect worker refused the connection, or did not answer in time.
 func (unknown *UnknownReason) IsWorkerSilent() bool {
-	return unknown != nil && unknown.API == ConnectAPI && unknown.Code == ReasonTimeout
+	return unknown.HasCode(ReasonTimeout) && unknown.API == ConnectAPI
 }
 
 // HasSameCause reports whether two facts are unknown for one reason, whichever requests would have read them.

@@ -21,7 +21,7 @@ func failedReads(model *flow.Model, c *flow.Cluster, code snapshot.ReasonCode) [
 	var failures []*snapshot.UnknownReason
 	seen := map[snapshot.UnknownReason]bool{}
 	add := func(reason *snapshot.UnknownReason) {
-		if reason != nil && reason.Code == code && reason.Cluster == c.Alias && !seen[*reason] {
+		if reason.HasCode(code) && reason.Cluster == c.Alias && !seen[*reason] {
 			failures, seen[*reason] = append(failures, reason), true
 		}
 	}
