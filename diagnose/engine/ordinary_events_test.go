@@ -242,3 +242,25 @@ func TestOutageOfTheTargetAddsNoWarningAboutOffsetSyncs(t *testing.T) {
 		}
 	}
 }
+
+// A second checkpoint connector does not make up for the only source connector.
+func TestOnlySourceConnectorStopsAllGroupsBesideTwoCheckpointConnectors(t *testing.T) {
+	stopped := func(names ...string) (groups []string) {
+		s := livedIn(t, "rejected-and-target-trimmed")
+		flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
+			for _, name := range names {
+				c.Several = append(c.Several, snapshot.NamedConnector{Class: flow.CheckpointConnectorClass, Name: name, Settings: c.Checkpoint})
+			}
+		})
+		r, _ := Run(s, Options{})
+		for _, g := range r.Groups {
+			if g.IsStopped {
+				groups = append(groups, g.Group)
+			}
+		}
+		return groups
+	}
+	if alone, beside := stopped(), stopped("cp1", "cp2"); len(alone) == 0 || !slices.Equal(alone, beside) {
+		t.Errorf("%q are stopped, and with one checkpoint connector %q", beside, alone)
+	}
+}

@@ -139,8 +139,10 @@ func (p *Problems) knownStop(f *flow.Flow) (gravest *candidate) {
 func (c *candidate) stopsFlow() bool {
 	fd, root, f := c.finding, c.rootCause(), c.subject.Flow
 	isOnlyInFile := c.problem == nil
-	isOnlyCheckpointConnector := fd.Code == codes.CheckpointConnectorNotWorking && len(f.PerConnector(flow.CheckpointConnectorClass)) == 1
-	isOneOfSeveral := fd.Subject.Connector != "" && f.HasSeveralConnectors() && !isOnlyCheckpointConnector
+	isOnlyOfClass := func(class string) bool {
+		return len(f.PerConnector(class)) == 1 && f.ConnectorName(class) == fd.Subject.Connector
+	}
+	isOneOfSeveral := fd.Subject.Connector != "" && f.HasSeveralConnectors() && !slices.ContainsFunc(flow.SourceAndCheckpointConnectors, isOnlyOfClass)
 	isMuted := root.acceptReason != "" || c.acceptReason != "" || min(fd.Severity, root.finding.Severity) == finding.Info
 	if isOnlyInFile || isOneOfSeveral || isMuted || fd.IsLikely || fd.IsInconclusive() {
 		return false
