@@ -102,6 +102,12 @@ func (p parser) parseIgnore(s *Settings, n *confdoc.Node) error {
 		case e.Reason == "":
 			return p.fail(item, "the entry has no reason", "add reason: to explain why this is accepted")
 		}
+		for _, pattern := range []string{e.Group, e.Topic} {
+			if len(pattern) > 2 && strings.HasPrefix(pattern, "/") && strings.HasSuffix(pattern, "/") {
+				s.Warnings = append(s.Warnings, fmt.Sprintf("%s:%d: %s is not read as a regular expression; ignore takes the wildcards * and ?",
+					p.name, item.Line, pattern))
+			}
+		}
 		s.Ignore = append(s.Ignore, e)
 	}
 	return nil

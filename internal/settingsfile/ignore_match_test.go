@@ -93,3 +93,11 @@ func TestEntryWithoutRulesMustNameGroups(t *testing.T) {
 		}
 	}
 }
+
+// --group and expect take this form, so people try it here too.
+func TestRegularExpressionInAnEntryIsNoted(t *testing.T) {
+	s, err := Parse("s.yaml", []byte(`ignore: [{group: "/debug-.*/", reason: r}, {group: "debug-*", reason: r}]`))
+	if err != nil || len(s.Warnings) != 1 || !strings.HasPrefix(s.Warnings[0], "s.yaml:1: /debug-.*/ is not read as a regular expression") {
+		t.Errorf("got %+v, %v", s, err)
+	}
+}
