@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
@@ -46,7 +47,12 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 	if mapped {
 		fix.Text += " Offsets in other topics are kept, but a group gets no checkpoint there until it consumes newly replicated records. " +
 			"Set the offsets of lagging and idle groups with mm2doctor translate."
-		if others := UnselectedGroupsOf(f, topics...); len(others) > 0 {
+		isIgnored := func(group string) bool { return f.IgnoredGroups[group] != "" }
+		unselected := UnselectedGroupsOf(f, topics...)
+		if ignored := lists.Filter(unselected, isIgnored); len(ignored) > 0 {
+			fix.Text += fmt.Sprintf(" This fix leaves out %s, which .mm2doctor.yaml ignores.", flow.JoinTruncated(ignored, 3))
+		}
+		if others := slices.DeleteFunc(unselected, isIgnored); len(others) > 0 {
 			fix.Text = fmt.Sprintf("Run diagnose without --group first: this fix leaves out %s. %s", flow.JoinTruncated(others, 3), fix.Text)
 		}
 		fix.Steps = append([]Step{CaptureSnapshotStep(f)}, fix.Steps...)
@@ -56,7 +62,7 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 	return fix
 }
 
-// UnselectedGroupsOf returns the groups that --group leaves out, and that have a checkpoint in one of the source topics.
+// UnselectedGroupsOf returns the groups that --group or an ignore entry leaves out, and that have a checkpoint in one of the source topics.
 func UnselectedGroupsOf(f *flow.Flow, topics ...string) []string {
 	var groups []string
 	for _, c := range f.CheckpointSummary.OrZero().Newest {
