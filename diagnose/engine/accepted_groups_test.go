@@ -76,3 +76,35 @@ func TestIgnoredGroupStillShowsAFaultOfTheTask(t *testing.T) {
 		t.Errorf("%s: %s", r.Summary.Verdict, r.Summary.Text)
 	}
 }
+
+// "All groups would resume" must not cover one whose fault is merely ignored.
+func TestGroupWithOnlyIgnoredFindingsIsCounted(t *testing.T) {
+	r, _ := Run(livedIn(t, "one-off-group"), Options{
+		AcceptReason:        acceptingFor(codes.OffsetBeforeOldestSync, "debug-"),
+		ReasonToIgnoreGroup: ignoringGroups("workers", "ci-"),
+	})
+	isListed := func(s finding.SkippedGroups) bool {
+		return s.Filter == finding.IgnoreEntryFilter && slices.Equal(s.Examples, []string{"debug-orders"})
+	}
+	if !slices.ContainsFunc(r.SkippedGroups, isListed) {
+		t.Errorf("%s: %+v", r.Summary.Text, r.SkippedGroups)
+	}
+}
+
+// The other task still replicates some partitions of each group.
+func TestGroupWithIgnoredFindingsInSomePartitionsIsNamed(t *testing.T) {
+	r, _ := Run(livedIn(t, "one-of-two-tasks-failed"), Options{AcceptReason: func(*finding.Finding) string { return "known" }})
+	const want = "the result for audit, click-stats and 9 more leaves out ignored findings in clicks, inventory and 3 more"
+	if !slices.Contains(r.Summary.Remarks, want) {
+		t.Errorf("got %q", r.Summary.Remarks)
+	}
+}
+
+func TestFixSaysWhyItLeavesOutAnIgnoredGroup(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/outcomes/target-recreated.json.gz")
+	r, _ := Run(s, Options{ReasonToIgnoreGroup: ignoringGroups("driver-cache")})
+	text := faultsWithCode(r, codes.OffsetSyncRewound)[0].Fixes[0].Text
+	if !strings.HasSuffix(text, "This fix leaves out driver-cache, which .mm2doctor.yaml ignores.") || strings.Contains(text, "--group") {
+		t.Error(text)
+	}
+}

@@ -351,7 +351,7 @@ const (
 	GroupFilter
 	GroupFilterOfRunning // the same, for groups that have members and consume a replicated topic
 	TopicFilter
-	IgnoreEntryFilter // an ignore entry without rules, which MirrorMaker 2 knows nothing of
+	IgnoreEntryFilter // an ignore entry, which MirrorMaker 2 knows nothing of
 )
 
 // PendingOneOffGroups are groups of one flow that wait for their first offset, and that nobody may start again.

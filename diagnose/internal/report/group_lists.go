@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // incompleteGroupLists returns the sources that may have groups which should have been judged. A missing permission
@@ -75,14 +76,17 @@ func everyGroupText(s *finding.Summary) string {
 	return "all " + count + " groups"
 }
 
-// groupsWithUnjudgedTopics lists the groups with topics that their outcome does not cover: leftovers, or all their topics.
+// groupsWithUnjudgedTopics lists the groups with topics that their outcome does not cover: leftovers, or all their topics, be they
+// excluded or under an ignore entry.
 func groupsWithUnjudgedTopics(f *flow.Flow, rows []causes.Row) (lists []finding.SkippedGroups) {
-	var withLeftovers, undated, lacking []string
+	var withLeftovers, undated, lacking, accepted []string
 	isJudged, isUndated := map[string]bool{}, map[string]bool{}
 	for i := range rows {
 		switch row := rows[i].Partition; {
 		case rows[i].Result.Outcome != finding.OutcomeExcluded:
 			isJudged[row.Group] = true
+		case rows[i].Result.Accepted && !outcome.LacksTopic(row):
+			accepted = append(accepted, row.Group)
 		case outcome.IsUndatedWithoutOffset(row):
 			undated, isUndated[row.Group] = append(undated, row.Group), true
 		case outcome.LeftoverOf(row) == outcome.Unsubscribed:
@@ -92,6 +96,8 @@ func groupsWithUnjudgedTopics(f *flow.Flow, rows []causes.Row) (lists []finding.
 		}
 	}
 	lacking = slices.DeleteFunc(lacking, func(group string) bool { return isJudged[group] })
+	accepted = slices.DeleteFunc(accepted, func(group string) bool { return isJudged[group] })
+	lists = flow.AppendSkipped(lists, f, accepted, finding.SkippedGroups{Reason: "their findings are ignored", Filter: finding.IgnoreEntryFilter})
 	withLeftovers = slices.DeleteFunc(withLeftovers, func(group string) bool { return isUndated[group] })
 	lists = flow.AppendSkipped(lists, f, undated, finding.SkippedGroups{
 		Reason: "offsets of unknown age in unsubscribed topics are missing on " + f.Target + "; if a stopped service needs them, use --topic",
@@ -100,4 +106,20 @@ func groupsWithUnjudgedTopics(f *flow.Flow, rows []causes.Row) (lists []finding.
 		finding.SkippedGroups{Reason: "only leftover offsets, in unsubscribed topics"})
 	return flow.AppendSkipped(lists, f, lacking,
 		finding.SkippedGroups{Reason: "all their topics are excluded", Filter: finding.TopicFilter, IsDetail: true})
+}
+
+// namePartlyIgnoredGroups warns of the groups whose outcome leaves out the partitions with an ignored finding, since it would
+// otherwise read as a promise for all of them.
+func namePartlyIgnoredGroups(s *finding.Summary, b *body) {
+	type key struct{ flow, group string }
+	isJudged := lists.SetOf(b.Groups, func(g finding.GroupOutcome) key { return key{g.Flow, g.Group} })
+	var groups, topics []string
+	for i := range b.Partitions {
+		if row := &b.Partitions[i]; row.Accepted && isJudged[key{row.Flow, row.Group}] {
+			groups, topics = append(groups, row.Group), append(topics, row.Topic)
+		}
+	}
+	if len(groups) > 0 {
+		addRemark(s, "the result for "+flow.JoinTruncated(sorted.Set(groups), 2)+" leaves out ignored findings in "+flow.JoinTruncated(sorted.Set(topics), 2))
+	}
 }

@@ -37,6 +37,7 @@ func summarize(d *causes.Diagnosis, b *body, a *answer.Answer) finding.Summary {
 	nameExclusions(s, b, topicsExcludedOnPurpose(model), excludedGroups)
 	namePossibleLoss(s, model, b)
 	nameUnreadDoubts(s, model, b)
+	namePartlyIgnoredGroups(s, b)
 	nameFlowPurposes(s, model, b)
 	nameLimitsOfProtection(s, model, b)
 	nameUnintendedSettings(s, b)
