@@ -1,7 +1,6 @@
 package repair
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -10,24 +9,40 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
-// IgnoreOneOffGroupsLine returns the setting that leaves the groups out of the verdict, and later ones that are named like them.
+// IgnoreOneOffGroupsLine returns the setting that leaves the groups out of the verdict, and later ones that are named like them. It
+// omits a group that no pattern tells from one in use, and returns "" if none is left.
 func IgnoreOneOffGroupsLine(f *flow.Flow, groups []string) string {
-	patternOf := map[string]string{} // by prefix, since each takes a pass over all groups
-	patterns := sorted.Set(lists.Map(groups, func(group string) string {
+	isSafe := map[string]bool{} // by pattern, since each takes a pass over all groups
+	var patterns []string
+	for _, group := range groups {
 		prefix := prefixOfOneOff(group)
-		if _, isJudged := patternOf[prefix]; !isJudged {
-			patternOf[prefix] = patternFor(f, prefix)
+		for _, pattern := range []string{withoutBlanks(prefix) + "*", withoutBlanks(group)} {
+			if _, isJudged := isSafe[pattern]; !isJudged {
+				isSafe[pattern] = pattern == group && !strings.ContainsAny(group, "*?") || matchesOnlyOneOffs(f, pattern, prefix)
+			}
+			if isSafe[pattern] {
+				patterns = append(patterns, pattern)
+				break
+			}
 		}
-		return cmp.Or(patternOf[prefix], group)
-	}))
-	return finding.IgnoreLine(lists.Map(patterns, func(pattern string) finding.IgnoreEntry {
+	}
+	if len(patterns) == 0 {
+		return ""
+	}
+	return finding.IgnoreLine(lists.Map(sorted.Set(patterns), func(pattern string) finding.IgnoreEntry {
 		return finding.IgnoreEntry{Group: pattern, Reason: "one-off"}
 	})...)
 }
+
+var blank = lazy.MustCompile(`[\s\p{Z}]`)
+
+// withoutBlanks puts a wildcard for each blank, because the screen joins blanks and the settings file trims them.
+func withoutBlanks(name string) string { return blank.ReplaceAllString(name, "?") }
 
 // generatedName matches a name that ends in a random ID or a UUID, such as ci-smoke-38750e47, and captures what precedes that.
 var generatedName = lazy.MustCompile(`^(.*?[-_.])[0-9a-f]{8}[0-9a-f-]*$`)
@@ -43,16 +58,13 @@ func prefixOfOneOff(group string) string {
 	return group[:strings.LastIndexAny(group, "-_.")+1]
 }
 
-// patternFor returns "" if the prefix also matches a group that may be in use, on either cluster.
-func patternFor(f *flow.Flow, prefix string) string {
+// matchesOnlyOneOffs is false if a pattern also matches a group that may be in use, on either cluster, or if it has nothing of a name.
+func matchesOnlyOneOffs(f *flow.Flow, pattern, prefix string) bool {
 	mayBeInUse := func(g snapshot.Group) bool {
-		return strings.HasPrefix(g.ID, prefix) && !standing.GroupOf(f, g.ID).MayBeOneOff && !isEarlierRun(f, g.ID, prefix)
+		return settingsfile.MatchWildcards(pattern, g.ID) && !standing.GroupOf(f, g.ID).MayBeOneOff && !isEarlierRun(f, g.ID, prefix)
 	}
 	isInUse := slices.ContainsFunc(f.Src.Groups().OrZero(), mayBeInUse) || slices.ContainsFunc(f.Dst.Groups().OrZero(), mayBeInUse)
-	if isInUse || strings.Trim(prefix, "-_.") == "" {
-		return ""
-	}
-	return prefix + "*"
+	return !isInUse && strings.Trim(pattern, "-_.*?") != ""
 }
 
 // isEarlierRun reports whether a stopped group differs from a one-off only in its generated ID. MirrorMaker 2 finds such a group

@@ -19,8 +19,8 @@ func pendingOneOffGroups(model *flow.Model, groups []finding.GroupOutcome) (all 
 				ids = append(ids, g.Group)
 			}
 		}
-		if len(ids) > 0 {
-			all = append(all, finding.PendingOneOffGroups{Groups: ids, IgnoreLine: repair.IgnoreOneOffGroupsLine(f, ids)})
+		if line := repair.IgnoreOneOffGroupsLine(f, ids); line != "" {
+			all = append(all, finding.PendingOneOffGroups{Groups: ids, IgnoreLine: line})
 		}
 	}
 	return all

@@ -2,7 +2,6 @@ package checkpoints
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -65,10 +64,16 @@ func (p oneOffGroup) Finding() *finding.Finding {
 func (oneOffGroup) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows := m.Flow, m.GroupPartitions()
 	groups := sorted.Set(lists.Map(rows, func(row flow.GroupPartition) string { return row.Group }))
-	protect := repair.KafkaFix("Will it be started again? Then set its offsets.", 0, repair.SetExactOffsetsSteps(f, rows)...)
-	ignore := repair.KafkaFix("If not, put this in .mm2doctor.yaml: "+repair.IgnoreOneOffGroupsLine(f, groups)+".", 0)
+	they, their, them := "it", "its", "it"
+	if len(groups) > 1 {
+		they, their, them = "they", "their", "them"
+	}
+	fixes := repair.KafkaFix("Will "+they+" be started again? Then set "+their+" offsets.", 0, repair.SetExactOffsetsSteps(f, rows)...)
+	if line := repair.IgnoreOneOffGroupsLine(f, groups); line != "" {
+		fixes = append(fixes, repair.KafkaFix("If not, delete "+them+" (-v), or put this in .mm2doctor.yaml: "+line+".", 0)...)
+	}
 	deletions := lists.Map(groups, func(group string) repair.Step {
 		return repair.DeleteGroupStep(f.Src, "kafka-consumer-groups.sh", group, "delete "+group+" and its offsets on "+f.Source)
 	})
-	return slices.Concat(protect, ignore, repair.KafkaFix("If nobody needs its offsets on "+f.Source+" either, delete it.", 0, deletions...))
+	return append(fixes, repair.KafkaFix("If nobody needs "+their+" offsets on "+f.Source+", delete "+them+".", 0, deletions...)...)
 }
