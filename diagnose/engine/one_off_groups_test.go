@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/alerts"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -110,4 +111,57 @@ func criticalAlertsOn(t *testing.T, r *finding.Report) []string {
 		t.Fatal(err)
 	}
 	return rules.CriticalOn(metrics.String())
+}
+
+// The entries of the settings file have wildcards and no escape, and the screen joins blanks.
+func TestLineForAOneOffMatchesNoGroupInUse(t *testing.T) {
+	for name, want := range map[string]string{
+		"order-*": "", // order-stats runs
+		"*":       "",
+		"fraud ":  `[{group: "fraud?", reason: one-off}]`,
+		"a  b":    `[{group: "a??b", reason: one-off}]`,
+		"?raud":   "",
+		"peek*":   `[{group: "peek*", reason: one-off}]`,
+	} {
+		s := livedIn(t, "one-off-group")
+		editSourceGroup(s, "debug-orders", func(g *snapshot.Group) { g.ID = name })
+		flows.EditFact(&s.Clusters[0].Groups, func(groups *[]snapshot.Group) {
+			slices.SortFunc(*groups, func(a, b snapshot.Group) int { return strings.Compare(a.ID, b.ID) })
+		})
+		r, _ := Run(s, Options{})
+		questions := faultsWithCode(r, codes.OffsetBeforeOldestSync)
+		if len(questions) != 1 {
+			t.Fatalf("%q: %s", name, r.Summary.Text)
+		}
+		got := ""
+		for _, fix := range questions[0].Fixes {
+			if _, line, hasLine := strings.Cut(fix.Text, "`ignore: "); hasLine {
+				got = strings.TrimSuffix(line, "`.")
+			}
+		}
+		if got != want {
+			t.Errorf("%q: got %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestNoWaitForAGroupWhileTheRefreshIsOff(t *testing.T) {
+	for key, c := range map[string]struct{ value, right string }{
+		"refresh.groups.enabled":          {"false", "true"},
+		"refresh.groups.interval.seconds": {"-1", "600"},
+	} {
+		s := livedIn(t, "one-off-group")
+		for _, configs := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&s.Flows[0].FileConfig, &s.Flows[0].RunningConfig} {
+			flows.EditFact(configs, func(all *snapshot.ConnectorConfigs) { flows.SetConfig(&all.Checkpoint, key, c.value) })
+		}
+		r, _ := Run(s, Options{ReasonToIgnoreGroup: ignoringGroups("workers", "debug-")})
+		var screen strings.Builder
+		if err := render.WriteText(&screen, r, render.Options{}); err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(strings.Fields(screen.String()), " ")
+		if !strings.Contains(got, key+" is "+c.value) || !strings.Contains(got, key+" = "+c.right) || strings.Contains(got, "Wait") {
+			t.Errorf("%s: %s", key, got)
+		}
+	}
 }

@@ -2,13 +2,14 @@ package mm2
 
 // Settings of MirrorMaker 2's connectors that decide what is replicated.
 const (
-	KeyTopics           = "topics"
-	KeyTopicsExclude    = "topics.exclude"
-	KeyGroups           = "groups"
-	KeyGroupsExclude    = "groups.exclude"
-	KeyRefreshTopics    = "refresh.topics.interval.seconds"
-	KeySyncTopicConfigs = "sync.topic.configs.enabled"
-	KeyRefreshGroups    = "refresh.groups.interval.seconds"
+	KeyTopics               = "topics"
+	KeyTopicsExclude        = "topics.exclude"
+	KeyGroups               = "groups"
+	KeyGroupsExclude        = "groups.exclude"
+	KeyRefreshTopics        = "refresh.topics.interval.seconds"
+	KeySyncTopicConfigs     = "sync.topic.configs.enabled"
+	KeyRefreshGroups        = "refresh.groups.interval.seconds"
+	KeyRefreshGroupsEnabled = "refresh.groups.enabled"
 )
 
 // Settings of offset translation.

@@ -27,7 +27,7 @@ var jobs = map[codes.Job]job{
 	codes.JobReplicate:  {flow.SourceConnectorClass, []string{mm2.ReplicationConsumer, mm2.TaskProducer}, nil},
 	codes.JobWriteSyncs: {flow.SourceConnectorClass, []string{"offset-syncs-source-producer", "offset-syncs-target-producer"}, nil},
 	codes.JobFindGroups: {flow.CheckpointConnectorClass, []string{"checkpoint-source-admin"},
-		[]string{"refresh.groups.enabled", mm2.KeyRefreshGroups}},
+		[]string{mm2.KeyRefreshGroupsEnabled, mm2.KeyRefreshGroups}},
 	codes.JobWriteCheckpoints: {flow.CheckpointConnectorClass,
 		[]string{"checkpoint-source-admin", "offset-syncs-source-consumer", "offset-syncs-target-consumer", mm2.TaskProducer},
 		[]string{mm2.KeyEmitCheckpointsInterval}},

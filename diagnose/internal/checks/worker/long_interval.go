@@ -31,6 +31,7 @@ const KindFreezesAllGroups = "freezes all groups"
 // periodicJob is one that a failover depends on.
 type periodicJob struct {
 	key            string
+	switchKey      string // empty if a check of its own reports that the job is switched off
 	defaultSeconds int64
 	work           string
 	isNeededBy     func(flow.GroupPartition) bool
@@ -38,21 +39,37 @@ type periodicJob struct {
 }
 
 var periodicJobs = []periodicJob{
-	{mm2.KeyRefreshTopics, 600, "finds new topics and partitions", awaitsTargetPartition, false},
-	{mm2.KeyRefreshGroups, 600, "finds new groups", awaitsDiscovery, false},
-	{mm2.KeyEmitCheckpointsInterval, 60, "writes checkpoints", needsCheckpoints, true},
-	{mm2.KeySyncGroupOffsetsInterval, 60, "commits group offsets", needsCommits, true},
+	{mm2.KeyRefreshTopics, "", 600, "finds new topics and partitions", awaitsTargetPartition, false},
+	{mm2.KeyRefreshGroups, mm2.KeyRefreshGroupsEnabled, 600, "finds new groups", awaitsDiscovery, false},
+	{mm2.KeyEmitCheckpointsInterval, "", 60, "writes checkpoints", needsCheckpoints, true},
+	{mm2.KeySyncGroupOffsetsInterval, "", 60, "commits group offsets", needsCommits, true},
 }
 
 func (j periodicJob) seconds(f *flow.Flow) int64 {
 	return f.SecondsSetting(outcome.ConnectorOfInterval[j.key], j.key, j.defaultSeconds)
 }
 
+// faultySetting returns the setting that keeps the job from running, with the value that it needs. A job with a negative interval is
+// never scheduled (Scheduler.scheduleRepeating).
+func (j periodicJob) faultySetting(f *flow.Flow) (key, right string, isSwitchedOff bool) {
+	connector := outcome.ConnectorOfInterval[j.key]
+	if j.switchKey != "" && isDisabled(f, connector, j.switchKey) {
+		return j.switchKey, "true", true
+	}
+	written, err := strconv.ParseInt(strings.TrimSpace(f.Setting(connector, j.key).OrZero().Value), 10, 64)
+	return j.key, strconv.FormatInt(j.defaultSeconds, 10), j.switchKey != "" && err == nil && written < 0
+}
+
+func (j periodicJob) isInEffectOff(f *flow.Flow) bool {
+	_, _, isSwitchedOff := j.faultySetting(f)
+	return isSwitchedOff || lag.IsInEffectOff(j.seconds(f))
+}
+
 var jobsOffCache flow.Cache[[]periodicJob]
 
 func jobsInEffectOff(f *flow.Flow) []periodicJob {
 	return jobsOffCache.PerFlow(f, func(f *flow.Flow) []periodicJob {
-		return slices.DeleteFunc(slices.Clone(periodicJobs), func(j periodicJob) bool { return !lag.IsInEffectOff(j.seconds(f)) })
+		return slices.DeleteFunc(slices.Clone(periodicJobs), func(j periodicJob) bool { return !j.isInEffectOff(f) })
 	})
 }
 
@@ -80,7 +97,7 @@ func needsCommits(row flow.GroupPartition) bool {
 	return row.Flow.IsGroupOffsetSyncOn() == tristate.Yes && needsCheckpoints(row)
 }
 
-// findFrozenRow reports a group that depends on a job whose interval is so long that the job is in effect off.
+// findFrozenRow reports a group that depends on a job that is switched off, or whose interval is so long that it is in effect off.
 func findFrozenRow(row flow.GroupPartition) check.Problem {
 	if row.Part < 0 || standing.Of(row.Flow).Purpose.MayBeLeft() || outcome.LeftoverOf(row) != outcome.NoLeftover {
 		return nil
@@ -107,16 +124,23 @@ func (p frozenRow) Finding() *finding.Finding {
 	}
 	var causes []string
 	for _, j := range p.jobs {
-		seconds := j.seconds(f)
-		causes = append(causes, fmt.Sprintf("%s is %d, so MirrorMaker 2 %s only every %s", j.key, seconds, j.work, finding.FormatAge(1000*seconds)))
-		fd.AddEvidence(j.key, seconds)
+		if key, _, isSwitchedOff := j.faultySetting(f); isSwitchedOff {
+			value := f.Setting(outcome.ConnectorOfInterval[j.key], key).OrZero().Value
+			fd.Title = "A job that a failover needs is switched off"
+			causes = append(causes, fmt.Sprintf("%s is %s, so MirrorMaker 2 %s only when it starts", key, value, j.work))
+			fd.AddEvidence(key, value)
+		} else {
+			seconds := j.seconds(f)
+			causes = append(causes, fmt.Sprintf("%s is %d, so MirrorMaker 2 %s only every %s", key, seconds, j.work, finding.FormatAge(1000*seconds)))
+			fd.AddEvidence(key, seconds)
+		}
 		if j.isForAllGroups {
 			fd.Kind = KindFreezesAllGroups
 		}
 	}
 	fd.Cause = strings.Join(causes, "; ")
-	key := p.jobs[0].key
-	setting := f.Setting(outcome.ConnectorOfInterval[key], key).OrZero()
+	key, _, _ := p.jobs[0].faultySetting(f)
+	setting := f.Setting(outcome.ConnectorOfInterval[p.jobs[0].key], key).OrZero()
 	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = setting.File, setting.Line, key
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
 	return fd
@@ -125,11 +149,16 @@ func (p frozenRow) Finding() *finding.Finding {
 func (p frozenRow) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	var steps []repair.Step
+	what := "the interval, which is in seconds,"
 	for _, j := range jobsInEffectOff(f) {
 		if slices.ContainsFunc(m.GroupPartitions(), j.isNeededBy) {
-			steps = append(steps, repair.SetConfigStep(f, j.key, strconv.FormatInt(j.defaultSeconds, 10)))
+			key, right, _ := j.faultySetting(f)
+			steps = append(steps, repair.SetConfigStep(f, key, right))
+			if key == j.switchKey {
+				what = key
+			}
 		}
 	}
-	text := "Set the interval, which is in seconds, back to its default" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	text := "Set " + what + " back to its default" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
 	return repair.StepsFix(text, repair.RestartToFirstCommitMs(f), steps...)
 }
