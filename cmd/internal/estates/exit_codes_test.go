@@ -236,3 +236,17 @@ func screenAt(t *testing.T, s *flows.Scenario, moment time.Duration, input flows
 	}
 	return diagnose(site, args)
 }
+
+// A known fault. Another producer's records lie among transactions, below the first offset sync of a new offset-syncs topic, so no
+// offset shows them. The checkpoints pass them once the paused connector runs again.
+func TestResumedCheckpointsPassRecordsThatNoOffsetShows(t *testing.T) {
+	s := flows.DrawWithPast(1700065)
+	begin, _ := healingStart(s, s.Outcome())
+	h, err := heal(s, begin, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if h.newSkips != 4 {
+		t.Errorf("%d groups have new skips, want 4:\n%s", h.newSkips, h.log.String())
+	}
+}
