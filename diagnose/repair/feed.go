@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,6 +26,8 @@ type Feed struct {
 	// TakenOver are the topics that Earlier must no longer write. EndsEarlier is set if it is then left without work.
 	TakenOver   []string
 	EndsEarlier bool
+	// Kept are the source topics with which Earlier goes on. It takes no others, since new ones arrive through the new flow too.
+	Kept []string
 	// LeftOut are source topics that the target has under another name, and that the new flow must not bring again.
 	LeftOut []string
 	// Lost is the alias of a lost cluster among Listed, which are those under clusters in mm2.properties. It may be empty.
@@ -60,11 +63,38 @@ var notInResourceName = lazy.MustCompile(`[^a-z0-9]+`)
 func (d *Feed) HandOverFix() finding.Fix {
 	t := newTrial(d.Earlier, "")
 	t.main.model.followsHistory = true
-	title := fmt.Sprintf("exclude %s from %s", flow.JoinTruncated(d.TakenOver, 3), d.Earlier.Name())
+	title := fmt.Sprintf("exclude %s from %s, and close it to new topics", flow.JoinTruncated(d.TakenOver, 3), d.Earlier.Name())
+	const betweenFixesMs = 60_000 // for the second check, and for the operator to read it
+	pause := finding.FormatAge(2*d.Earlier.TaskStartupMs() + betweenFixesMs)
 	return t.render(Fix{
-		Text:  fmt.Sprintf("%q gets no new records in these topics until you have set up %s.", d.Earlier.Target, d.Topics.Flow.Name()),
-		Steps: WaitForNewSettings(titledStep{title, ExcludeTopicsStep(d.Earlier, d.TakenOver)}),
+		Text: fmt.Sprintf("%q gets no new records in these topics until you have set up %s. That takes about %s if you go straight on.",
+			d.Earlier.Target, d.Topics.Flow.Name(), pause),
+		Steps: WaitForNewSettings(titledStep{title, d.closingStep()}),
 	})
+}
+
+// closingStep excludes the topics that are taken over by name, and then all others that the earlier flow does not keep.
+func (d *Feed) closingStep() Step {
+	f := d.Earlier
+	filters := func(own *flow.Flow, class string) finding.NamedValues {
+		patterns := slices.Concat(
+			slices.DeleteFunc(filterList(own, class, mm2.KeyTopicsExclude), flow.IsClosingEntry),
+			literalPatterns(topicsOfConnector(own, class, d.TakenOver)),
+			[]string{flow.ClosingEntry(d.Topics.Flow.Source, literalPatterns(topicsOfConnector(own, class, d.Kept)))})
+		return finding.NamedValues{{Name: mm2.KeyTopicsExclude, Value: strings.Join(patterns, ", ")}}
+	}
+	if !f.HasSeveralConnectors() {
+		return filterStep(f, filters(f, flow.SourceConnectorClass))
+	}
+	var steps independentSteps
+	for _, class := range flow.SourceAndCheckpointConnectors {
+		for _, own := range f.PerConnector(class) {
+			if own.Setting(class, mm2.KeyTopics).Known() {
+				steps = append(steps, stepOnFlow{own, ConfigStep{[]string{class}, filters(own, class)}})
+			}
+		}
+	}
+	return steps
 }
 
 // Fix returns the steps that end the earlier flow's part, and start the new flow.
@@ -80,6 +110,9 @@ func (d *Feed) Fix() finding.Fix {
 	if len(r.startOffsets()) > 0 {
 		text += fmt.Sprintf(", without the records that %q already has", r.Flow.Target)
 	}
+	if len(d.Kept) > 0 && !d.EndsEarlier {
+		text += fmt.Sprintf(". Topics that are created on %q from now on reach %q only through %q", d.Earlier.Source, r.Flow.Target, r.Flow.Source)
+	}
 	fix := r.render(text+". Keep the order of the steps.", steps)
 	if d.EndsEarlier && d.Earlier.RunsOnConnect() {
 		fix.Reminders = append(fix.Reminders, fmt.Sprintf("Remove %s, also from whatever deploys it. If it ran again, %q would get "+
@@ -88,14 +121,24 @@ func (d *Feed) Fix() finding.Fix {
 	return fix
 }
 
+// closesEarlier reports whether Fix changes the topic filter of an earlier flow that goes on.
+func (d *Feed) closesEarlier() bool {
+	return !d.EndsEarlier && (len(d.TakenOver) > 0 || len(d.Kept) > 0 && d.Earlier.NextFeeder() == "")
+}
+
+// exclusionOfCopy returns the earlier flow's present topics.exclude. A copy that is made after closingStep must begin with that.
+func (d *Feed) exclusionOfCopy() string {
+	return cmp.Or(strings.Join(filterList(d.Earlier, flow.SourceConnectorClass, mm2.KeyTopicsExclude), ", "), noTopic)
+}
+
 func (d *Feed) endingSteps() (steps []Step) {
 	switch earlier := d.Earlier; {
 	case d.EndsEarlier && earlier.RunsOnConnect():
 		steps = append(steps, stepOnFlow{earlier, StopTasksStep(flow.SourceAndCheckpointConnectors)})
 	case d.EndsEarlier:
 		steps = append(steps, stepOnFlow{earlier, DisableFlowStep()})
-	case len(d.TakenOver) > 0:
-		steps = append(steps, stepOnFlow{earlier, ExcludeTopicsStep(earlier, d.TakenOver)})
+	case d.closesEarlier():
+		steps = append(steps, stepOnFlow{earlier, d.closingStep()})
 	}
 	if slices.Contains(d.Listed, d.Lost) {
 		steps = append(steps, UnlistClusterStep(PropertiesFilePath(d.Topics.Flow), d.Listed, d.Lost))
@@ -160,6 +203,9 @@ func readBoth(first, second string) string {
 func (d *Feed) connectorCopy(class string, own map[string]any) shell.Pipeline {
 	f := d.Topics.Flow
 	own["name"], own[mm2.KeySourceAlias] = f.ConnectorName(class), f.Source
+	if own[mm2.KeyTopicsExclude] == nil && d.closesEarlier() {
+		own[mm2.KeyTopicsExclude] = d.exclusionOfCopy()
+	}
 	program := swapClustersProgram + clientSettingsProgram + fmt.Sprintf(`{name: %s, config: (`+
 		`(.[0] | with_entries(select(isOfSource | not))) + (.[1] | moved("%s.cluster."; "source.cluster.")) + %s)}`,
 		finding.JSONText(own["name"]), d.sideOfNeighbor(), finding.JSONText(own))
@@ -206,6 +252,9 @@ func (d *Feed) resourceCopy() (read, program string) {
 			d.Earlier.StrimziResource().MirrorIndex, quote(noTopic)) +
 		`(.sourceConnector, .checkpointConnector | objects) |= (del(.state, .pause) | .config |= (. // {} | ` +
 		`with_entries(select((isOfSource or .key == "topics") | not))))] | `
+	if d.closesEarlier() {
+		program += `.mirrors[0].topicsExcludePattern = ` + quote(d.exclusionOfCopy()) + ` | `
+	}
 	if HasV1Layout(f) {
 		return read, program + `.mirrors[0].source = $source | .target += ` + quote(workerFields(name)) + `)`
 	}

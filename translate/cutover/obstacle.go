@@ -21,7 +21,9 @@ type Obstacle struct {
 	// the group offsets that MirrorMaker 2 syncs, which a planned cutover does not rely on.
 	IsAcceptable   bool `json:"acceptable"`
 	IsFailoverOnly bool `json:"failoverOnly,omitempty"`
-	IsUnknown      bool `json:"unknown,omitempty"` // something could not be checked, which does not show that it is wrong
+	// FeedDuplicates is the most records that a fix which changes a cluster's feed would bring to it a second time.
+	FeedDuplicates *int64 `json:"feedDuplicates,omitempty"`
+	IsUnknown      bool   `json:"unknown,omitempty"` // something could not be checked, which does not show that it is wrong
 	// FixOffersAccept is set if the fix says when to use --accept.
 	FixOffersAccept bool `json:"-"`
 

@@ -146,14 +146,22 @@ func (c *Change) wasFed(topic string, start Start) bool {
 		return start.hasRecords() && c.Topics.Flow.SourceTopicFilterDecision(topic).Passes
 	}
 	decision := c.Earlier.SourceTopicFilterDecision(topic)
-	return decision.Passes || decision.Excluded && decision.Pattern == repair.LiteralPattern(topic)
+	wasFoundBeforeClosing := flow.IsClosingEntry(decision.Pattern) && start.hasRecords()
+	return decision.Passes || decision.Excluded && (decision.Pattern == repair.LiteralPattern(topic) || wasFoundBeforeClosing)
 }
 
 func (c *Change) planEndOfEarlier(keepsNames bool) {
 	if keepsNames {
 		c.TakenOver = nameset.Filter(c.Topics.Missing, c.Earlier.IsReplicatedTopic)
 	}
-	others := nameset.Without(c.TargetTopics, sorted.Set(slices.Concat(c.Topics.Missing, c.LeftOut)))
-	hasOtherWork := slices.ContainsFunc(others, c.Earlier.IsReplicatedTopic)
-	c.EndsEarlier = c.IsSourceLost || keepsNames && !hasOtherWork
+	others := c.TargetTopics
+	if keepsNames {
+		others = nameset.Without(others, sorted.Set(slices.Concat(c.Topics.Missing, c.LeftOut)))
+	}
+	for _, topic := range others {
+		if original, isReplica := c.Earlier.SourceTopicOf(topic); isReplica && c.Earlier.IsReplicatedTopic(original) {
+			c.Kept = append(c.Kept, original)
+		}
+	}
+	c.EndsEarlier = c.IsSourceLost || keepsNames && len(c.Kept) == 0
 }

@@ -13,6 +13,8 @@ type Start struct {
 	Offsets []int64 // by partition; all records below are on the target
 	// Present is the number of source offsets below these.
 	Present int64
+	// MaxDuplicates is the most records that the new flow may bring although the target has them.
+	MaxDuplicates int64
 	// IsComplete is set if the offsets are the source's log ends.
 	IsComplete bool
 	// Quality is the worst of the partitions in which the target has records.
@@ -24,4 +26,12 @@ func (s Start) hasRecords() bool { return s.Present > 0 }
 // WithQuality returns those of the topics whose start is of that quality.
 func (starts Starts) WithQuality(quality ofplan.EndQuality, topics []string) []string {
 	return nameset.Filter(topics, func(topic string) bool { return starts[topic].Quality == quality })
+}
+
+// MaxDuplicates adds up those of the topics.
+func (starts Starts) MaxDuplicates(topics []string) (records int64) {
+	for _, topic := range topics {
+		records += starts[topic].MaxDuplicates
+	}
+	return records
 }

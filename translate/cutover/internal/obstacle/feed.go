@@ -30,9 +30,10 @@ func Feed(s *situation.Situation, c *feed.Change) []cutover.Obstacle {
 		SetsUpFeed:   true,
 	}
 	var present int64
+	var continued []string // the topics in which the target has records already
 	for _, topic := range topics {
 		if _, startsLate := c.Topics.StartOffsets[kafka.TopicPartition{Topic: topic}]; startsLate {
-			present += c.Starts[topic].Present
+			present, continued = present+c.Starts[topic].Present, append(continued, topic)
 		}
 	}
 	if present > 0 {
@@ -41,32 +42,40 @@ func Feed(s *situation.Situation, c *feed.Change) []cutover.Obstacle {
 		o.Impact = fmt.Sprintf("Without start offsets, %q gets up to %s a second time.", id.Target,
 			finding.CountWithNoun(int(present), "record"))
 	}
+	o.FeedDuplicates = new(c.Starts.MaxDuplicates(continued))
 	switch f := s.ForwardFlow(); {
 	case c.MayEarlierDeliver:
 		o.Fix = c.HandOverFix()
+		o.Fix.Text += describeDuplicates(c.Starts, continued) + " The next check says whether that still holds."
 		o.Fix.Reminders = append(o.Fix.Reminders, "Run this command again. It then finds the start offsets, and shows the rest.")
 	case f != nil && f.RunsOnConnect() && c.Running == nil:
 		o.Fix = advice.TextFix("Do not deploy %s with its topics. Remove it from the input, and run this command again. Its fix then "+
 			"creates the flow with start offsets.", id)
 	default:
 		o.Fix = c.Fix()
-		o.Fix.Text += describeStarts(c.Starts, topics, id.Target)
+		o.Fix.Text += describeDuplicates(c.Starts, continued) + describeAssumedStarts(c.Starts, topics, id.Target)
 		o.Fix.Reminders = append(o.Fix.Reminders, feedReminders(s, c)...)
 	}
 	return []cutover.Obstacle{o}
 }
 
-// describeStarts returns sentences to append if a start offset is not proved to be exact, or else "".
-func describeStarts(starts feed.Starts, topics []string, target string) (text string) {
-	if names := starts.WithQuality(ofplan.LowerBound, topics); len(names) > 0 {
-		text += fmt.Sprintf(" In %s, it is not certain where the records of %q end, so some may arrive twice.",
-			flow.JoinTruncated(names, 5), target)
+// describeDuplicates returns a sentence to append.
+func describeDuplicates(starts feed.Starts, topics []string) string {
+	records := starts.MaxDuplicates(topics)
+	if records == 0 {
+		return " No record arrives twice."
 	}
-	if names := starts.WithQuality(ofplan.AssumedEnd, topics); len(names) > 0 {
-		text += fmt.Sprintf(" In %s, not all earlier records could be compared, and %q is assumed to have them.",
-			flow.JoinTruncated(names, 5), target)
+	concerned := lists.Filter(topics, func(topic string) bool { return starts[topic].MaxDuplicates > 0 })
+	return fmt.Sprintf(" Up to %s may arrive twice, in %s.", finding.CountWithNoun(int(records), "record"), flow.JoinTruncated(concerned, 5))
+}
+
+// describeAssumedStarts returns a sentence to append if a start offset rests on an assumption, or else "".
+func describeAssumedStarts(starts feed.Starts, topics []string, target string) string {
+	names := starts.WithQuality(ofplan.AssumedEnd, topics)
+	if len(names) == 0 {
+		return ""
 	}
-	return text
+	return fmt.Sprintf(" In %s, not all earlier records could be compared, and %q is assumed to have them.", flow.JoinTruncated(names, 5), target)
 }
 
 // feedReminders says what the target's own consumers and the settings file need.

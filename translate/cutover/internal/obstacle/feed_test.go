@@ -21,10 +21,10 @@ func TestFeed(t *testing.T) {
 		edit(c)
 		return c
 	}
-	startsLate := func(quality ofplan.EndQuality) func(*feed.Change) {
+	startsLate := func(quality ofplan.EndQuality, duplicates int64) func(*feed.Change) {
 		return func(c *feed.Change) {
 			c.Topics.StartOffsets = map[kafka.TopicPartition]int64{{Topic: "orders"}: 40}
-			c.Starts = feed.Starts{"orders": {Offsets: []int64{40}, Present: 40, Quality: quality}}
+			c.Starts = feed.Starts{"orders": {Offsets: []int64{40}, Present: 40, Quality: quality, MaxDuplicates: duplicates}}
 		}
 	}
 	unfed, twice := codes.TopicNotReplicated.String()+"[][orders]", codes.RecordsArriveTwice.String()+"[][orders]"
@@ -35,8 +35,8 @@ func TestFeed(t *testing.T) {
 		"no change":         {nil, outcome{}},
 		"a new name":        {changeWith(func(*feed.Change) {}), outcome{unfed + "!", `"b" has had these topics from c->b`}},
 		"the flow runs":     {changeWith(func(c *feed.Change) { c.Running = c.Topics.Flow }), outcome{unfed, "gets no records"}},
-		"the same name":     {changeWith(startsLate(ofplan.ExactEnd)), outcome{twice + "!", "up to 40 records a second time"}},
-		"an unproved start": {changeWith(startsLate(ofplan.LowerBound)), outcome{twice + "!", "some may arrive twice"}},
+		"the same name":     {changeWith(startsLate(ofplan.ExactEnd, 0)), outcome{twice + "!", "up to 40 records a second time"}},
+		"an unproved start": {changeWith(startsLate(ofplan.LowerBound, 7)), outcome{twice + "!", "Up to 7 records may arrive twice, in orders"}},
 	} {
 		c.want.check(t, name, Feed(aToB(), c.change))
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/situation"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // FeedChange returns nil unless the flow has yet to take over topics that a third cluster has fed to the target.
@@ -151,8 +152,18 @@ func (r *Reader) findStarts(ctx context.Context, s *situation.Situation, topics 
 		}
 		start.Offsets[row.Partition], start.Quality = offset, max(start.Quality, quality)
 		start.Present += max(0, offset-row.TargetLogStart)
+		start.MaxDuplicates += duplicatesFrom(offset, row, targetEnds[row.Topic][row.Partition])
 		start.IsComplete = slices.Equal(start.Offsets, sourceEnds[row.Topic])
 		starts[row.Topic] = start
 	}
 	return starts, nil
+}
+
+// duplicatesFrom takes the translation of a target's log end offset to the source, and returns how many records the target may get
+// again if a flow starts at offset. They include those that the target has had first, and that have yet to reach the source.
+func duplicatesFrom(offset int64, row *plan.Row, targetEnd int64) int64 {
+	if offset == 0 || !row.HasAcceptedOffset() {
+		return targetEnd
+	}
+	return min(targetEnd, row.MaxDuplicates+row.Unreplicated+*row.TargetOffset-offset)
 }
