@@ -18,6 +18,8 @@ type Deadlines struct {
 	OffsetSync, Checkpoint, Commit Deadline
 	// TopicSearch is the time to find a new topic or partition, and GroupSearch that to find a new group and write its checkpoint.
 	TopicSearch, GroupSearch Deadline
+	// FeedChange is the time that an operator has between the two steps of a change of feed.
+	FeedChange Deadline
 }
 
 // DeadlinesOf counts an unknown interval with its default.
@@ -33,6 +35,7 @@ func DeadlinesOf(f *flow.Flow) Deadlines {
 		Commit:       of(f.GroupSyncDeadlineMs()),
 		TopicSearch:  of(f.TopicDiscoveryDeadlineMs()),
 		GroupSearch:  of(f.GroupDiscoveryDeadlineMs()),
+		FeedChange:   of(lag.MaxPendingMs),
 	}
 }
 

@@ -23,6 +23,9 @@ func findTopicStoppedByFilter(row flow.GroupPartition) check.Problem {
 	if unreplicated == nil || row.GroupFilterDecision().IsExcluded() {
 		return nil
 	}
+	if change := findUnfinishedFeedChange(row); change != nil {
+		return change
+	}
 	return stoppedTopic{row, unreplicated}
 }
 
