@@ -43,7 +43,7 @@ type Readiness struct {
 	Unavoidable []Obstacle    `json:"unavoidable,omitempty"`
 	Notes       []string      `json:"notes"`
 	LinkedSets  []history.Set `json:"linkedSets"` // groups that share topics, and so move together
-	// UnconsumedTopics are the replicated topics that no group consumes. They belong to no wave unless --topic selects
+	// UnconsumedTopics are the replicated topics that no group consumes. They belong to no wave unless --topic names
 	// them.
 	UnconsumedTopics []string `json:"unconsumedTopics,omitempty"`
 	// Subscriptions says what the groups must consume on the target, if topics have other names there.

@@ -97,7 +97,7 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.Lookup("flow").Usage = cli.SingleFlowUsage
 	f.Lookup("group").Usage += "; default: all groups that are on the source"
-	f.Lookup("topic").Usage += "; added to those that the groups consume; without --group, it also selects the groups that consume it"
+	f.Lookup("topic").Usage += "; added to those that the groups consume; without --group, it also selects the groups that consume it, if there are any"
 	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
 	f.BoolVar(&o.ConsumersOnly, "consumers-only", false, "leave the producers running where they are; the wave remembers it")
 	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")

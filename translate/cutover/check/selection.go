@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/note"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/read"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/scope"
@@ -40,6 +41,9 @@ func selectWave(s *situation.Situation, found *Result, view *situation.SourceVie
 	}
 	found.Set, found.TakesAll, found.selectedGroups = chosen.Set, chosen.TakesAll, chosen.Groups
 	s.Previous, s.Outputs = chosen.Previous, chosen.Outputs
+	if len(chosen.Added) > 0 && len(s.AddedTopics) == 0 { // a failback replicates only the topics that its history has
+		s.AddedTopics = session.NamesWithoutWildcards(s.Wave.Selection.Topics)
+	}
 	return nil
 }
 

@@ -117,9 +117,11 @@ func selectedGroupsOf(s *situation.Situation, e history.Entry) (groups []string)
 	isNamed := nameset.MatchAnyOf(sel.Groups)
 	isExcluded := nameset.MatchAnyOf(sel.ExcludedGroups)
 	isNamedTopic := nameset.MatchAnyOf(sel.Topics)
+	// With both clusters reachable, topics that no group consumes do not narrow the selection of groups.
+	mayTakeAnyGroup := len(sel.Topics) == 0 || !s.IsSourceLost() && !s.History.HasMovedReaderOf(isNamedTopic)
 	for _, g := range e.Groups {
 		last, _ := s.History.LastArrival(g.ID)
-		fitsTopics := len(sel.Topics) == 0 || slices.ContainsFunc(slices.Concat(g.SourceTopics, g.Topics), isNamedTopic)
+		fitsTopics := mayTakeAnyGroup || slices.ContainsFunc(slices.Concat(g.SourceTopics, g.Topics), isNamedTopic)
 		isSelected := isNamed(g.ID) || len(sel.Groups) == 0 && fitsTopics
 		if last.Move == e.Move && isSelected && !isExcluded(g.ID) {
 			groups = append(groups, g.ID)

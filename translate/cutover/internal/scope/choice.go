@@ -27,6 +27,8 @@ type Choice struct {
 	Previous *history.Arrival // how the groups came to the source; nil if no move has brought them there
 	Outputs  []string         // the topics that the groups themselves write, sorted
 	TakesAll bool             // see history.Move.TakesAll
+	// Added are the topics that --topic names without selecting a group by them, sorted.
+	Added []string
 }
 
 // Choose chooses the groups and topics of the next move. It fails if another wave is moving one of the groups.
@@ -40,11 +42,20 @@ func Choose(s *situation.Situation, view *situation.SourceView) (chosen Choice, 
 	// the wave of an earlier failover.
 	selectsAnew := (!s.History.HasWritten(s.Wave) || s.IsSourceLost()) && !s.MovesAgain
 	if selectsAnew {
-		following := followingTopics(s)
+		sel := s.Wave.Selection
+		if chosen.Added = addedTopics(s, view); len(chosen.Added) > 0 {
+			sel.Topics = nil
+		}
+		following := followingTopics(s, sel)
 		if s.IsSourceLost() {
 			view.Topics = sorted.Set(append(view.Topics, following...))
 		}
-		selected, takesAll, err := selectByFlags(s, view)
+		selected, takesAll, err := selectByFlags(s, sel, view)
+		if hasNoGroup := len(groups)+len(selected.Groups) == 0; hasNoGroup && len(chosen.Added) > 0 {
+			following = topicsToMoveAlone(s, chosen.Added)
+		} else {
+			selected.Topics = append(selected.Topics, chosen.Added...)
+		}
 		movesOnlyOthers := len(groups)+len(following) > 0 && errors.Is(err, ErrNoGroupLeft)
 		if err != nil && !movesOnlyOthers {
 			return Choice{}, withResidents(s, err, view)
@@ -63,15 +74,14 @@ func Choose(s *situation.Situation, view *situation.SourceView) (chosen Choice, 
 		from, to := history.TopicNames(chosen.Previous.Topics)
 		topics = slices.Concat(topics, from, to)
 	}
-	chosen.Outputs = outputsOf(s, groups, view)
+	chosen.Outputs = sorted.Set(append(outputsOf(s, groups, view), chosen.Added...))
 	chosen.Set = view.SetOf(append([]string{}, groups...), topics)
 	return chosen, nil
 }
 
 // selectByFlags returns the groups on the source that --group, --exclude-group and --topic select. It also adds
 // to view the groups that only the history places on the source.
-func selectByFlags(s *situation.Situation, view *situation.SourceView) (_ history.Set, takesAll bool, _ error) {
-	sel := s.Wave.Selection
+func selectByFlags(s *situation.Situation, sel history.Selection, view *situation.SourceView) (_ history.Set, takesAll bool, _ error) {
 	mayLackTopics := s.IsSourceLost() && s.SavedInventory() == nil
 	if mayLackTopics && len(sel.Groups) > 0 { // a pattern without a match is then no mistake
 		sel.Topics = nameset.Filter(sel.Topics, func(pattern string) bool {

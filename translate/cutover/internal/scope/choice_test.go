@@ -1,6 +1,7 @@
 package scope
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -51,5 +52,38 @@ func TestOnlyOwnOutputMovesWithConsumers(t *testing.T) {
 	s.Outputs = outputsOf(s, words("app"), view)
 	if got := producer.MovingTopics(s, view.Topics); !slices.Equal(got, words("app-by-key-repartition app-sums-changelog totals")) {
 		t.Error(got)
+	}
+}
+
+func TestTopicWithoutConsumersJoinsTheGroups(t *testing.T) {
+	const all = "app billing ledger web"
+	for name, c := range map[string]struct {
+		named, excluded, moved  string
+		isLost, isConsumersOnly bool
+		groups, topics          string // both empty if no group is left to move
+	}{
+		"no consumer":                  {named: "audit", groups: all, topics: "app-store-changelog audit clicks orders payments"},
+		"with an exclusion":            {named: "audit", excluded: "app billing ledger", groups: "web", topics: "audit clicks"},
+		"after a wave":                 {named: "audit", moved: "app billing ledger", groups: "web", topics: "audit clicks"},
+		"no group is left":             {named: "audit", moved: all, topics: "audit"},
+		"no group, and producers stay": {named: "audit", moved: all, isConsumersOnly: true},
+		"consumed":                     {named: "clicks", groups: "web", topics: "clicks"},
+		"one of two is consumed":       {named: "audit clicks", groups: "web", topics: "audit clicks"},
+		"its consumers have moved":     {named: "clicks", moved: "web"},
+		"failover":                     {named: "audit", isLost: true},
+	} {
+		w := &history.Wave{Name: "w", IsConsumersOnly: c.isConsumersOnly}
+		w.Selection = history.Selection{Topics: words(c.named), ExcludedGroups: words(c.excluded)}
+		waves := []*history.Wave{w}
+		for _, id := range words(c.moved) {
+			waves = append(waves, testwaves.Of(id, testwaves.Written, id))
+		}
+		s := &situation.Situation{Wave: w, History: testwaves.History(waves...)}
+		s.From, s.To = plan.Cluster{Alias: "a", Lost: c.isLost}, plan.Cluster{Alias: "b"}
+		set, err := Choose(s, testInventory())
+		isAsWanted := slices.Equal(set.Groups, words(c.groups)) && slices.Equal(set.Topics, words(c.topics))
+		if !isAsWanted || errors.Is(err, ErrNoGroupLeft) != (c.topics == "") {
+			t.Errorf("%s: %v, %v", name, set.Set, err)
+		}
 	}
 }

@@ -53,7 +53,7 @@ func RecallChainedTopics(s *situation.Situation, view *situation.SourceView) {
 
 // IsNothingKnown reports whether a failover has neither groups nor producers to move.
 func IsNothingKnown(s *situation.Situation, view *situation.SourceView) bool {
-	return s.IsSourceLost() && len(view.Inventory.Consumed)+len(followingTopics(s)) == 0
+	return s.IsSourceLost() && len(view.Inventory.Consumed)+len(followingTopics(s, s.Wave.Selection)) == 0
 }
 
 // WouldFailOver reports whether the wave would take a group if its offsets were known. A drill moves no production.

@@ -43,10 +43,39 @@ func outputsOf(s *situation.Situation, groups []string, view *situation.SourceVi
 	return sorted.Set(topics)
 }
 
+// addedTopics returns the topics that --topic names without --group, if no group on the source or in the history consumes any of them.
+// They can then select no group, and so join the groups that would move without the flag. A failover is never widened like
+// this, since it cannot see the offsets on its source.
+func addedTopics(s *situation.Situation, view *situation.SourceView) []string {
+	sel := s.Wave.Selection
+	isPlannedMove := !s.IsSourceLost() && s.Drill == cutover.NoDrill
+	selectsByTopics := len(sel.Groups) == 0 && len(sel.Topics) > 0
+	if !isPlannedMove || !selectsByTopics || s.History.HasMovedReaderOf(nameset.MatchAnyOf(sel.Topics)) {
+		return nil
+	}
+	named, _ := NamesMatching("--topic", sel.Topics, view.Topics, "") // the selection reports a pattern without a match
+	for _, consumed := range view.TopicsOf {
+		if nameset.Overlaps(consumed, named) {
+			return nil
+		}
+	}
+	return named
+}
+
+// topicsToMoveAlone returns those of the added topics whose producers can move although no group does.
+func topicsToMoveAlone(s *situation.Situation, added []string) []string {
+	if isWayBack := !takesUnmovedGroups(s); isWayBack || s.Wave.IsConsumersOnly { // producers return together with groups
+		return nil
+	}
+	return nameset.Filter(added, func(topic string) bool {
+		producers := s.History.ProducersOf(topic).Cluster
+		return producers == s.From.Alias || producers == ""
+	})
+}
+
 // followingTopics returns the topics whose consumers have moved earlier, and whose producers follow with this move. If
 // each cluster is the other's standby, producers can stay where they are, so only --topic or a failover moves them.
-func followingTopics(s *situation.Situation) []string {
-	sel := s.Wave.Selection
+func followingTopics(s *situation.Situation, sel history.Selection) []string {
 	left := s.History.ProducersLeftOn(s.From.Alias).Topics
 	switch {
 	case s.Wave.IsConsumersOnly || s.Drill != cutover.NoDrill || len(sel.Groups) > 0:
