@@ -22,9 +22,8 @@ func OfFlow(s *situation.Situation, report *finding.Report, groups []string) (ob
 	return obstacles, notes
 }
 
-// OfDiagnosis converts the findings of a diagnosis into obstacles and notes. Every error is an obstacle, so that
-// a flow that diagnose reports as BROKEN is never ready. So are the warnings about records, excluded groups and
-// connections.
+// OfDiagnosis converts the findings of a diagnosis into obstacles and notes. Every error is an obstacle, unless the
+// move itself makes up for it. So are the warnings about records, excluded groups and connections.
 func OfDiagnosis(r *finding.Report, ranAllChecks bool) (obstacles []cutover.Obstacle, notes []string) {
 	lacksRecords := slices.ContainsFunc(r.Partitions, func(p finding.PartitionResult) bool {
 		return p.Outcome == finding.OutcomeRecordsMissing
@@ -35,6 +34,7 @@ func OfDiagnosis(r *finding.Report, ranAllChecks bool) (obstacles []cutover.Obst
 		switch {
 		case f.Severity == finding.Info:
 		case f.Slug == slugs.NoStandbyOffset && !isAboutRecords: // the move sets these offsets
+		case f.Code == codes.GroupOffsetSyncDisabled && !isAboutRecords: // and these; note.FailoverCost says what a failover would lack
 		case f.Slug == slugs.GroupAwayFromHome: // note.Residents names these groups, also without a diagnosis
 		case f.Code == codes.DrillUnderWay: // the move waits for the test consumers, and rewinds their offsets
 		case f.Code == codes.ApplicationACLMissing: // check.checkAccess makes the same comparison, for the wave
