@@ -159,7 +159,8 @@ func (o *cutoverOptions) request(ctx context.Context) (q request.Request, err er
 	}
 	q.Planning = o.PlannerOptions(budget, nil)
 	d := &diagnosing.Options{CommonOptions: o.CommonOptions}
-	q.Diagnosis = d.DiagnoseOptions(0)
+	d.AddKnownStateFile()
+	q.Diagnosis = d.WithStateFile(d.DiagnoseOptions(0))
 	q.Diagnosis.ValidateSnapshot = nil
 	if q.Session, err = o.openForWave(ctx, q); err != nil {
 		return q, err

@@ -47,6 +47,14 @@ func (o *Options) AddConfiguredStateFile() {
 	}
 }
 
+// AddKnownStateFile takes the state file that the command has read for its plans as evidence for the diagnosis too. A pipe
+// cannot be read again, and is left out.
+func (o *Options) AddKnownStateFile() {
+	if operations.IsStateFile(o.KnownStateFile) {
+		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: o.KnownStateFile, Role: operations.ConfiguredState})
+	}
+}
+
 // isConfiguredStateFile recognizes the state file by its name, since a damaged one may not be recognized by its content.
 func (o *Options) isConfiguredStateFile(name string) bool {
 	path := o.ConfiguredStateFile()
