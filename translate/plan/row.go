@@ -57,6 +57,8 @@ type Row struct {
 	RewindsOnlyStandby bool `json:"-"`
 	// MayBeSynced is set if MirrorMaker 2's group offset sync may have made CurrentCommit.
 	MayBeSynced bool `json:"-"`
+	// IsSynced is set if group offset sync is known to have made CurrentCommit, which is a checkpoint.
+	IsSynced bool `json:"-"`
 	// IsAtSyncedCheckpoint is set if the row needs no commit, because group offset sync has committed its checkpoint.
 	IsAtSyncedCheckpoint bool `json:"-"`
 	// NotComparedReason says why comparing records did not give the offset. Plan files include it in Evidence.

@@ -3,6 +3,7 @@ package planner
 import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -20,6 +21,8 @@ import (
 func (p *drafter) noteEarlierConsumption(g *groupDraft, x *rowDraft) int64 {
 	author := p.authorOf(g, x.row)
 	x.row.MayBeSynced = author.MayBe(committer.MirrorMaker)
+	// Applications that fail over by reading the checkpoints (RemoteClusterUtils) commit the same offsets.
+	x.row.IsSynced = author.Is(committer.MirrorMaker) && p.groupSyncFlow != nil && p.groupSyncFlow.IsGroupOffsetSyncOn() != tristate.No
 	_, hasStayed := p.sel.Move.stayOf(g.group.Group)
 	x.consumedOnTarget = p.consumedOnTarget(g, x, author)
 	drill := p.drillOnTarget(g)

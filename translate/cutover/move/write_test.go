@@ -70,7 +70,7 @@ func NewTestMove(t *testing.T) *testMove {
 
 // configure opens a session for the flow a->b, with further lines of mm2.properties.
 func (m *testMove) configure(settings string) {
-	settings += "\nclusters=a,b\na->b.enabled=true\ntopics=orders,refunds\n"
+	settings = "clusters=a,b\na->b.enabled=true\ntopics=orders,refunds\n" + settings + "\n"
 	for alias, k := range m.brokers {
 		settings += alias + ".bootstrap.servers=" + k.ListenAddrs()[0] + "\n"
 	}

@@ -91,6 +91,11 @@ func writeOffsets(
 	}
 
 	if changed, ok := changedGroups(result.Outcome); ok {
+		if mayBeOutdatedBySync(rec, result.Outcome) {
+			if again := quiet.ReplanAfterSync(waiting, in, s, rec, log, p); again != nil {
+				return writeConfirmedOffsets(ctx, waiting, in, s, rec, opts, again, log)
+			}
+		}
 		rec.Report(cutover.Event{Kind: cutover.EventWaiting, Waits: []cutover.Wait{changed}})
 		return false, nil
 	}
@@ -104,6 +109,26 @@ func writeOffsets(
 			"do not start the consumers on %q yet", s.To.Alias)
 	}
 	return false, cutover.Refusef("no offset was written")
+}
+
+// mayBeOutdatedBySync is false if a group has had members, and in a drill, which makes its plan after the quiet period anyway.
+func mayBeOutdatedBySync(rec *record.Recorder, out *apply.Outcome) bool {
+	hadMembers := slices.ContainsFunc(out.Groups, func(g apply.GroupOutcome) bool { return g.Code == codes.RefusedActiveGroup })
+	return !hadMembers && !rec.Move.IsDrill()
+}
+
+// writeConfirmedOffsets is writeOffsets for a new plan of the offsets that the operator has already confirmed.
+func writeConfirmedOffsets(
+	ctx, waiting context.Context, in *read.Reader, s *situation.Situation, rec *record.Recorder, opts request.RunOptions,
+	p *plan.Plan, log *quiet.ActivityLog,
+) (isWritten bool, _ error) {
+	if err := checkFinalPlan(waiting, in, s, rec, p, log.Last); err != nil {
+		return false, err
+	}
+	if opts.Confirm != nil { // nil would be recorded as --yes
+		opts.Confirm = func(context.Context, string, plan.Cluster) error { return nil }
+	}
+	return writeOffsets(ctx, waiting, in, s, rec, opts, p, log)
 }
 
 // commit commits a plan's offsets on the target. It logs them in a new journal, the file from which they can be rolled

@@ -23,7 +23,8 @@ import (
 
 // WhenQuiet waits until producers and consumers have been stopped for the quiet period (opts.Quiet), and then
 // writes the offsets. Every attempt, also after the process was killed, starts with a new quiet period and a new plan.
-// That plan finds the offsets of an earlier attempt already correct.
+// That plan finds the offsets of an earlier attempt already correct. Only a plan that MirrorMaker 2's own commits have
+// outdated is replaced without a new quiet period.
 func WhenQuiet(
 	ctx, waiting context.Context, in *read.Reader, s *situation.Situation, rec *record.Recorder, opts request.RunOptions,
 ) error {
