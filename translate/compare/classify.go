@@ -111,7 +111,7 @@ func (w *partitionMatcher) classifySource(r *unpairedRecord) RecordStatus {
 	case w.isSample:
 		return MissingFromSample
 	// Another producer on the target may have deleted this key with a tombstone that has since expired.
-	case w.mayBeCompacted(r) && w.counts.Sum(TargetOnly, TargetOnlyOrDuplicate) > 0:
+	case w.mayBeCompacted(r) && w.counts.Sum(TargetOnly, TargetOnlyOrDuplicate, producedSinceMove) > 0:
 		return w.markUndecided(whyMayBeDeleted)
 	}
 	return Missing

@@ -39,6 +39,9 @@ type Options struct {
 	Seed         uint64
 	Wait         time.Duration  // how long to wait for replication to catch up, from the start of the comparison
 	Allow        []RecordStatus // differences that are reported but do not fail the comparison
+	// EndsAtMove has, by topic and partition, the target's log end offsets when the topic's producers moved there. Target-only
+	// records from these offsets on are expected.
+	EndsAtMove   map[string][]int64
 	MaxTempBytes int64
 	Shard        Shard
 	Progress     func(string) // may be nil; never called concurrently

@@ -15,6 +15,9 @@ func (c *comparison) addResult(kind RecordStatus, r unpairedRecord) {
 	if c.matcherOf(&r).mayBeMispaired() && kind != ReplicatedDespiteAbort && slices.Contains(DifferenceStatuses, kind) {
 		kind = c.markUndecided(whyIdentical)
 	}
+	if kind == TargetOnly && c.isAfterMove(&r) {
+		kind = producedSinceMove
+	}
 	if i := slices.Index(listedStatuses, c.matcherOf(&r).count(kind, &r)); i >= 0 {
 		c.toList.Add(r.withSortKey(uint64(i)<<1 | uint64(boolToByte(r.onTarget))))
 	}

@@ -118,6 +118,8 @@ type TopicResult struct {
 	UnlistedRanges      int64             `json:"unlistedStretches,omitempty"`
 	InconclusiveReasons []string          `json:"doubts,omitempty"`
 	Notes               []string          `json:"notes,omitempty"`
+
+	hasMoved bool // its producers; see Options.EndsAtMove
 }
 
 type PartitionResult struct {
@@ -126,6 +128,8 @@ type PartitionResult struct {
 	Target            *ScannedRange `json:"target,omitempty"`
 	Counts            RecordCounts  `json:"counts"`
 	UnreplicatedSince time.Time     `json:"waitingSince,omitzero"` // timestamp of the first unreplicated record
+
+	producedSinceMove int64
 }
 
 // ScannedRange is the offset range [From, To) and the number of records read from it.

@@ -199,6 +199,8 @@ func (t *topic) addMatcherResults(matchers []*partitionMatcher, listed *rangeLis
 	for _, w := range matchers {
 		out := &w.partition.out
 		out.Counts.add(w.counts)
+		out.producedSinceMove += out.Counts[producedSinceMove]
+		delete(out.Counts, producedSinceMove)
 		if w.partition.err == nil {
 			out.Source, out.Target = w.source.extendScannedRange(out.Source), w.target.extendScannedRange(out.Target)
 		}
@@ -253,6 +255,7 @@ func (w *partitionMatcher) addCaveats() {
 
 func (t *topic) result() TopicResult {
 	out := t.out
+	out.hasMoved = t.hasMoved()
 	for _, p := range t.share {
 		out.Partitions = append(out.Partitions, p.out)
 	}

@@ -157,7 +157,8 @@ func (o *compareOptions) writeReport(outs []output.Destination, report *compare.
 	})
 	// Replication lag normally gives exit.Incomplete. With --export, however, exit.Incomplete means that the export
 	// file is missing or incomplete, so lag gives exit.Finding if the file was written.
-	if o.exported.isWritten && report.Verdict == compare.VerdictLagging {
+	isExportedLag := o.exported.isWritten && report.Verdict == compare.VerdictLagging
+	if isExportedLag || report.HasUnreplicatedAfterMove() {
 		return cmp.Or(err, exit.With(exit.Finding))
 	}
 	return cmp.Or(err, verdictExitError(report.Verdict))

@@ -107,6 +107,7 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 		return copies, err
 	}
 	options.Progress = s.Progress
+	options.EndsAtMove, _ = o.History.Store.EndsAtProducersMove(along) // without the history, such records are target-only
 	report := compare.Run(ctx, source, target, choice.ResolveTargetTopics(ctx, source, target), options)
 	if report.Shard != nil {
 		report.Shard.SourceClusterID, report.Shard.TargetClusterID = source.ClusterID(), target.ClusterID()

@@ -104,7 +104,7 @@ func (p *printer) adviceFor(k compare.RecordStatus) string {
 				"Either way they arrive after newer records, and overwrite a newer value of their key."
 		}
 		text := "Run again, or give the replicator more time with --wait 1m. If the same records are still unreplicated, it has stopped or has dropped them: run mm2doctor diagnose."
-		if p.Counts.Sum(compare.TargetOnly, compare.TargetOnlyOrDuplicate, compare.SupersededOnTarget) > 0 {
+		if p.Counts.Sum(compare.TargetOnly, compare.TargetOnlyOrDuplicate, compare.SupersededOnTarget)+p.ProducedSinceMove() > 0 {
 			text += " If producers already write to the target, check the keys before you restart replication: a late record overwrites a newer value of its key."
 		}
 		return text

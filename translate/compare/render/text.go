@@ -51,6 +51,11 @@ func WriteText(w io.Writer, r *compare.Report, o Options) error {
 		if err := p.writeTable(worstFirst); err != nil {
 			return err
 		}
+		if n := p.ProducedSinceMove(); n > 0 {
+			text := fmt.Sprintf("%s written to %q since the producers moved there", finding.CountWithNoun(n, "record"), p.Target)
+			fmt.Fprintln(&p.out)
+			p.writeLabeledLine("expected", term.StyleFaint, text)
+		}
 		p.writeDetails(worstFirst)
 		advice := &printer{Options: o, Report: r, out: term.Printer{Screen: o.Screen}}
 		advice.writeAdvice()
