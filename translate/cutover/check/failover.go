@@ -37,10 +37,11 @@ func checkFailover(
 	if s.SavedInventory() == nil {
 		found.AddNotes(note.NoInventory)
 	}
-	switch {
-	case s.Drill != cutover.NoDrill:
+	if s.Drill != cutover.NoDrill {
 		return obstacles, nil
-	case !s.IsRehearsal:
+	}
+	found.AddNotes(note.RepeatedOutput(view.Inventory.Pipelines, found.Plan)...)
+	if !s.IsRehearsal {
 		found.AddNotesAs(cutover.NoteResumingFlow, note.ResumingFlow(s.ForwardFlow())...)
 		return obstacles, nil
 	}
