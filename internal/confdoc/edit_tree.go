@@ -24,7 +24,8 @@ func EditsToSetField(name string, b []byte, doc int, path []string, value string
 	if old.Kind == StringNode && old.Value == value {
 		return nil, nil
 	}
-	return t.verifiedEdit(old.Start, old.End, value, func(target *Node) { target.Fields[at].Value = &Node{Kind: StringNode, Value: value} })
+	literals := t.stringLiterals(value, b[old.Start])
+	return t.verifiedEdit(old.Start, old.End, literals, func(target *Node) { target.Fields[at].Value = &Node{Kind: StringNode, Value: value} })
 }
 
 // EditsToRenameField returns the edit that changes only the key of a JSON or YAML field. It fails if the new key already exists.
@@ -46,7 +47,7 @@ func EditsToRenameField(name string, b []byte, doc int, path []string, key strin
 	if q := t.b[start]; q == '"' || q == '\'' {
 		end = quoteEnd(t.b, start)
 	}
-	return t.verifiedEdit(start, end, key, func(target *Node) {
+	return t.verifiedEdit(start, end, t.stringLiterals(key, t.b[start]), func(target *Node) {
 		target.Fields[at].Key = key
 		target.markDuplicates()
 	})
@@ -142,16 +143,16 @@ func quoteEnd(b []byte, start int) int {
 	return 0
 }
 
-// verifiedEdit returns an edit that replaces bytes [start, end) with text, trying each quote style until the result parses as expected.
+// verifiedEdit returns an edit that replaces bytes [start, end) with the first of the literals for which the result parses as expected.
 // The expected result is built by calling the change function on a parsed copy of the file.
-func (t *treeEditor) verifiedEdit(start, end int, text string, change func(*Node)) ([]Edit, error) {
+func (t *treeEditor) verifiedEdit(start, end int, literals []string, change func(*Node)) ([]Edit, error) {
 	docs, err := ParseJSONOrYAML(t.name, t.b) // parse again to get a copy that can be modified
 	if err != nil {
 		return nil, err
 	}
 	change(nodeAt(docs[t.doc].Root, t.path))
 	want := docs
-	for _, literal := range t.stringLiterals(text, t.b[start]) {
+	for _, literal := range literals {
 		e := Edit{t.name, start, max(start, end), literal}
 		out, err := ApplyEdits(t.b, []Edit{e})
 		if err != nil {

@@ -118,16 +118,22 @@ func Diff(before, after []File, hiddenLinesOf func(File) []string) string {
 	out := ""
 	for i, t := range before {
 		decoded := File{t.Name, textfile.Decode(t.Bytes)} // a patch needs the files as they are stored
-		isSecret, isHidden := finding.SecretLineMatcher(decoded.Bytes), map[string]bool{}
-		for _, line := range hiddenLinesOf(decoded) {
-			isHidden[strings.TrimSpace(line)] = true
-		}
-		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, func(line string) bool {
-			line = strings.TrimPrefix(line, "\uFEFF")
-			return isSecret(line) || isHidden[strings.TrimSpace(line)]
-		})
+		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, UnquotableLineMatcher(hiddenLinesOf(decoded), decoded.Bytes))
 	}
 	return out
+}
+
+// UnquotableLineMatcher returns a function that reports whether a diff must not show a line of the texts, because it holds
+// a secret or is among hiddenLines.
+func UnquotableLineMatcher(hiddenLines []string, texts ...[]byte) func(line string) bool {
+	isSecret, isHidden := finding.SecretLineMatcher(texts...), map[string]bool{}
+	for _, line := range hiddenLines {
+		isHidden[strings.TrimSpace(line)] = true
+	}
+	return func(line string) bool {
+		line = strings.TrimPrefix(line, "\uFEFF")
+		return isSecret(line) || isHidden[strings.TrimSpace(line)]
+	}
 }
 
 // WithoutEditsOfSecrets returns a copy of found without the edits that change a line with a secret, and the findings
