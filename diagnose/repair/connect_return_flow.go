@@ -16,19 +16,21 @@ const swapClustersProgram = `def moved(old; new): with_entries(select((.key | st
 
 const swappedClientSettings = `moved("source.cluster."; "target.cluster.") + moved("target.cluster."; "source.cluster.")`
 
-// create adds the connector to the workers of the opposite flow. Those write to the wrong cluster, so the connector
-// overrides its producer's settings.
+// returnConnector runs on the workers of the opposite flow. Those write to the wrong cluster, so the connector overrides
+// its producer's settings.
+func (d connect) returnConnector(opposite *flow.Flow, settings finding.NamedValues) newConnector {
+	const class, source, target = flow.SourceConnectorClass, "source.cluster.", "target.cluster."
+	model := connectorOf{opposite, class}
+	copies := []copiedSettings{{model, source, target}, {model, target, source}, {model, source, "producer.override."}}
+	return newConnector{connectorOf{d.Flow, class}, copies, settingsMap(sourceConnectorSettings(d.Flow, settings))}
+}
+
 func (d connect) create(r *ReturnFlow, settings finding.NamedValues) action {
 	source := flow.SourceConnectorClass
 	name := d.ConnectorName(source)
-	program := swapClustersProgram + `{name: ` + finding.JSONText(name) +
-		`, config: (` + swappedClientSettings + ` + moved("source.cluster."; "producer.override.") + ` +
-		finding.JSONText(settingsMap(sourceConnectorSettings(d.Flow, settings))) + `)}`
-	create := pipeThroughJQ(CurlCommand(r.Opposite, "", source, "/config"), program,
-		CurlWorkerCommand(d.Flow, SendJSONOptions("POST", "@-"), "/connectors"))
-	workers := "the same workers"
+	created, workers := d.returnConnector(r.Opposite, settings), "the same workers"
 	if r.feed != nil {
-		create, workers = r.feed.connectorCopy(source, map[string]any{mm2.KeyTopics: noTopic}), "the workers of "+r.template().Name()
+		created, workers = r.feed.connectorCopy(source, map[string]any{mm2.KeyTopics: noTopic}), "the workers of "+r.template().Name()
 	}
 	// The status is a 404 until the connector starts. curl's message about that would look like a failure.
 	hasStarted := condition{
@@ -44,7 +46,7 @@ func (d connect) create(r *ReturnFlow, settings finding.NamedValues) action {
 		instructions: []finding.FixStep{{
 			Text: "create the connector " + name + " for " + d.Name() + " on " + workers + ", without any topic",
 			Program: chain(
-				unlessDone(d.readFilter(mm2.KeyTopics), isMissing, name+" exists", create),
+				unlessDone(d.readFilter(mm2.KeyTopics), isMissing, name+" exists", created.command()),
 				await(hasStarted, connectLimit)),
 			Undo: "delete the connector",
 			UndoProgram: unlessDone(d.readFilter(mm2.KeyTopics), `[ -n "$now" ]`, name+" does not exist",

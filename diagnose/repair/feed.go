@@ -184,7 +184,7 @@ func (d *Feed) settings() (values finding.NamedValues) {
 }
 
 // clientSettingsProgram is the start of a jq program. It matches the settings with which a connector reaches its source.
-const clientSettingsProgram = `def isOfSource: .key | test("^source[.](cluster[.]|(admin|consumer|producer)[.](bootstrap|security|ssl|sasl))"); `
+const clientSettingsProgram = `def isOfSource: .key | test("` + sourceClientKeys + `"); `
 
 // sideOfNeighbor returns "source" or "target": what the new flow's source is to the neighbor.
 func (d *Feed) sideOfNeighbor() string {
@@ -199,18 +199,15 @@ func readBoth(first, second string) string {
 	return fmt.Sprintf("one=$(%s) &&\n  two=$(%s) &&\n  printf '[%%s,%%s]' \"$one\" \"$two\"", first, second)
 }
 
-// connectorCopy returns the command that creates a connector of the new flow on Connect, as a copy of the earlier flow's.
-func (d *Feed) connectorCopy(class string, own map[string]any) shell.Pipeline {
+// connectorCopy returns a connector of the new flow on Connect, as a copy of the earlier flow's.
+func (d *Feed) connectorCopy(class string, own map[string]any) newConnector {
 	f := d.Topics.Flow
 	own["name"], own[mm2.KeySourceAlias] = f.ConnectorName(class), f.Source
 	if own[mm2.KeyTopicsExclude] == nil && d.closesEarlier() {
 		own[mm2.KeyTopicsExclude] = d.exclusionOfCopy()
 	}
-	program := swapClustersProgram + clientSettingsProgram + fmt.Sprintf(`{name: %s, config: (`+
-		`(.[0] | with_entries(select(isOfSource | not))) + (.[1] | moved("%s.cluster."; "source.cluster.")) + %s)}`,
-		finding.JSONText(own["name"]), d.sideOfNeighbor(), finding.JSONText(own))
-	read := readBoth(CurlCommand(d.Earlier, "", class, "/config"), CurlCommand(d.Neighbor, "", flow.SourceConnectorClass, "/config"))
-	return pipeThroughJQ(read, program, CurlWorkerCommand(f, SendJSONOptions("POST", "@-"), "/connectors"))
+	clients := copiedSettings{connectorOf{d.Neighbor, flow.SourceConnectorClass}, d.sideOfNeighbor() + ".cluster.", "source.cluster."}
+	return newConnector{connectorOf{f, class}, []copiedSettings{{from: connectorOf{d.Earlier, class}}, clients}, own}
 }
 
 // checkpointConnectorSteps create the checkpoint connector on Connect. It comes last, since it has no work until records flow.
@@ -225,9 +222,10 @@ func (d *Feed) checkpointConnectorSteps() []Step {
 		return []Step{ManualStep{Text: text + ", but with the source and the topics of " + f.SourceConnector, Undo: "delete the connector"}}
 	}
 	read := CurlWorkerCommand(f, "", "/connectors") + " | jq -rn " + finding.ShellQuote(`input | .[] | select(. == `+finding.JSONText(name)+`)`)
+	created := d.connectorCopy(class, settingsMap(d.Topics.filterSettings()))
 	return []Step{ManualStep{
 		Text:        text,
-		Program:     unlessDone(read, `[ -z "$now" ]`, name+" exists", d.connectorCopy(class, settingsMap(d.Topics.filterSettings()))),
+		Program:     unlessDone(read, `[ -z "$now" ]`, name+" exists", created.command()),
 		Undo:        "delete the connector",
 		UndoProgram: unlessDone(read, `[ -n "$now" ]`, name+" does not exist", shell.Run(CurlCommand(f, "-X DELETE", class, ""))),
 	}}

@@ -64,19 +64,17 @@ func StrimziMirrorJSONPointer(f *flow.Flow) string {
 
 // yamlPath converts a JSON pointer such as /spec/mirrors/0 to the form spec.mirrors[0].
 func yamlPath(pointer string) string {
-	var out strings.Builder
+	return pathOfPointer(pointer).String()
+}
+
+func pathOfPointer(pointer string) (path finding.FieldPath) {
 	for part := range strings.SplitSeq(strings.TrimPrefix(pointer, "/"), "/") {
-		part = strings.NewReplacer("~1", "/", "~0", "~").Replace(part)
 		if _, err := strconv.Atoi(part); err == nil {
-			out.WriteString("[" + part + "]")
-			continue
+			part = "[" + part + "]"
 		}
-		if out.Len() > 0 {
-			out.WriteByte('.')
-		}
-		out.WriteString(part)
+		path = append(path, strings.NewReplacer("~1", "/", "~0", "~").Replace(part))
 	}
-	return out.String()
+	return path
 }
 
 // jsonPath converts a JSON pointer to kubectl's JSONPath, in which the dots of a key are escaped.
