@@ -87,6 +87,7 @@ func (d connect) setOnConnector(changes []settingChange) finding.FixStep {
 		Program:    chain(d.expectUnchanged(changes), d.patchConfig(first.connector, patch), d.awaitSetting(first.settingKey, first.value, true)),
 		Undo:       undoText(changes),
 	}
+	instruction.ConfigChange = connectorOf{d.Flow, first.connector}.configChange(changes)
 	if instruction.File != "" {
 		instruction.Text += "; edit its file yourself"
 		instruction.Place += ", and in its file"

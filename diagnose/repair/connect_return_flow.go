@@ -48,7 +48,8 @@ func (d connect) create(r *ReturnFlow, settings finding.NamedValues) action {
 			Program: chain(
 				unlessDone(d.readFilter(mm2.KeyTopics), isMissing, name+" exists", created.command()),
 				await(hasStarted, connectLimit)),
-			Undo: "delete the connector",
+			ConfigChange: created.creation(),
+			Undo:         "delete the connector",
 			UndoProgram: unlessDone(d.readFilter(mm2.KeyTopics), `[ -n "$now" ]`, name+" does not exist",
 				d.send("-X DELETE", source, "")),
 		}},

@@ -228,6 +228,8 @@ func (d *Feed) checkpointConnectorSteps() []Step {
 		Program:     unlessDone(read, `[ -z "$now" ]`, name+" exists", created.command()),
 		Undo:        "delete the connector",
 		UndoProgram: unlessDone(read, `[ -n "$now" ]`, name+" does not exist", shell.Run(CurlCommand(f, "-X DELETE", class, ""))),
+
+		ConfigChange: created.creation(),
 	}}
 }
 

@@ -104,6 +104,7 @@ func (d mskConnect) set(changes []settingChange) action {
 		} else {
 			patch, undoPatch := configPatches(own)
 			instruction.Fragment = jsonFragment(instruction.Properties)
+			instruction.ConfigChange = connectorOf{d.Flow, connector}.configChange(own)
 			instruction.Program = chain(d.expectUnchanged(own), d.updateCommand(connector, patch))
 			if canUndo(own) {
 				instruction.UndoProgram = d.updateCommand(connector, undoPatch)

@@ -59,6 +59,7 @@ func (d strimzi) edit(instruction finding.FixStep, changes []fieldChange, until 
 	instruction.File, instruction.Fragment, instruction.Program = d.File, d.fragment(forward), program
 	if r := d.StrimziResource(); d.File != "" && r.Live == nil && !d.isOwned() && !d.isCreated {
 		instruction.Unedited = "the manifest of " + r.Name // d.File may be an export, which nobody deploys
+		instruction.ConfigChange = d.configChange(forward)
 	}
 	instruction.Undo = cmp.Or(instruction.Undo, "restore the previous value")
 	instruction.UndoProgram = chain(d.patch(backward, undo), await(d.reconciled(), operatorLimit))

@@ -86,6 +86,8 @@ type FixStep struct {
 	NewKey string `json:"-"`
 	// Unedited names a file or manifest that lacks what the command changes, and that may be deployed again.
 	Unedited string `json:"-"`
+	// ConfigChange is set if the command changes or creates a connector, or changes a resource that was read from a file.
+	ConfigChange *ConfigChange `json:"-"`
 	// GoOnIf is what the command must show for the later steps to be right.
 	GoOnIf string `json:"-"`
 	// SetsExactOffsets is set if the step commits offsets beyond the checkpoints, which may take the records to confirm.
