@@ -35,7 +35,8 @@ type rendering struct {
 	files        map[string]string
 }
 
-func render(path, purpose string, fix *finding.Fix) rendering {
+// render takes a nil commit if the input files are not at hand.
+func render(path, purpose string, fix *finding.Fix, commit *finding.Commit) rendering {
 	name := filepath.Base(path)
 	usage := signature + fmt.Sprintf(" Run it in the directory in which mm2doctor ran. %s holds its data and its "+
 		"progress, so it can be run again after an interruption.", FilesPath(name))
@@ -51,13 +52,20 @@ func render(path, purpose string, fix *finding.Fix) rendering {
 	if fix.Afterwards != "" {
 		forward.Reminders = []string{fix.Afterwards}
 	}
-	forward.Reminders = slices.Concat(forward.Reminders, fix.Reminders, uneditedReminders(fix.Steps))
+	ofFiles := uneditedReminders(fix.Steps)
+	if commit != nil {
+		ofFiles = commitReminders(path, commit)
+	}
+	forward.Reminders = slices.Concat(forward.Reminders, fix.Reminders, ofFiles)
 	backward := shell.Script{
 		Comment:  []string{"The undo of: " + purpose, "", usage},
 		Opening:  []string{"This takes back the steps that " + name + " has begun, last first.", ""},
 		Closing:  "The steps that have an undo are undone.",
 		FilesDir: FilesPath(name),
 		IsUndo:   true,
+	}
+	if commit != nil && !commit.IsEmpty() {
+		backward.Reminders = []string{"If you have committed the changes of " + name + ", revert that commit too."}
 	}
 	for i, step := range fix.Steps {
 		forward.Steps = append(forward.Steps, forwardStep(i+1, step))

@@ -157,7 +157,7 @@ func TestBulkDataIsInAFile(t *testing.T) {
 	const lines = 20_000
 	data := shell.File{Name: "offsets.txt", Lines: strings.Fields(strings.Repeat("orders,0,7 ", lines))}
 	fix := writeFix(t, stepOf("store", shell.Sequence{data, shell.Pipeline(data.Print() + " | grep -c orders >>log")}, nil))
-	if text := render("fix.sh", "", fix).script; strings.Contains(text, "orders,0") {
+	if text := render("fix.sh", "", fix, nil).script; strings.Contains(text, "orders,0") {
 		t.Errorf("the script holds the data, and has %d bytes", len(text))
 	}
 	run(t, "fix.sh", "", "DONE", fmt.Sprintln(lines))
@@ -171,7 +171,7 @@ func TestScriptThatHasBegunIsKept(t *testing.T) {
 	other := &finding.Fix{Steps: twoSteps()[:1]}
 	expectPath := func(fix *finding.Fix, want string) {
 		t.Helper()
-		if path, err := WriteInto(".", "fix", fix.Text, fix); path != want || err != nil {
+		if path, err := WriteInto(".", "fix", fix.Text, fix, &finding.Commit{}); path != want || err != nil {
 			t.Fatalf("got %s, %v; want %s", path, err, want)
 		}
 	}

@@ -21,7 +21,7 @@ func Write(path, purpose string, fix *finding.Fix) error {
 	if err := CheckReplaceable(path); err != nil {
 		return err
 	}
-	return render(path, purpose, fix).write(path)
+	return render(path, purpose, fix, nil).write(path)
 }
 
 // CheckReplaceable fails if the script at path has stopped halfway, or if another file has its name or that of its undo.
@@ -57,17 +57,22 @@ func isForeign(path string) bool {
 }
 
 // WriteInto writes the script of a fix as NAME.sh in dir, or as NAME-2.sh and so on. Scripts that have been run are kept
-// for their undo.
-func WriteInto(dir, name, purpose string, fix *finding.Fix) (path string, err error) {
+// for their undo. It writes the files of commit beside the script, and records their paths in commit.
+func WriteInto(dir, name, purpose string, fix *finding.Fix, commit *finding.Commit) (path string, err error) {
+	placeConnectors(dir, commit)
 	path = filepath.Join(dir, name+".sh")
-	for n := 2; wasBegun(path) || isForeign(path) || isForeign(UndoPath(path)); n++ {
+	for n := 2; wasBegun(path) || isForeign(path) || isForeign(UndoPath(path)) || isForeignDiff(DiffPath(path)); n++ {
 		stored, _ := os.ReadFile(path) // one that cannot be read is not reused
-		if !wasFinished(path) && string(stored) == render(path, purpose, fix).script {
-			return path, nil
+		isSame := string(stored) == render(path, purpose, fix, commit).script
+		if isSame && !wasFinished(path) && !isForeignDiff(DiffPath(path)) {
+			return path, writeCommit(path, commit)
 		}
 		path = filepath.Join(dir, fmt.Sprintf("%s-%d.sh", name, n))
 	}
-	return path, render(path, purpose, fix).write(path)
+	if err := writeCommit(path, commit); err != nil { // first, since the script refers to these files
+		return path, err
+	}
+	return path, render(path, purpose, fix, commit).write(path)
 }
 
 func filesOf(path, pattern string) []string {

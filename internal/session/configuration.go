@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
@@ -36,6 +37,9 @@ func LoadConfiguration(ctx context.Context, o Config) (*input.LoadedFiles, error
 	}
 	return inputs, inputs.UseRunningConnectors(worker, connectors)
 }
+
+// ConfigFiles returns the configuration files as they were read, with their secrets.
+func (s *Session) ConfigFiles() []loader.File { return s.configFiles }
 
 func (o *Config) checkConnectFlags() error {
 	if o.ConnectTLSFile != "" && len(o.ConnectURL) == 0 {

@@ -57,6 +57,8 @@ func (o Obstacle) IsOfRehearsalOnly() bool { return o.ID == StaleState || o.ID =
 type FixScript struct {
 	ScriptPath  string `json:"script,omitempty"`
 	ScriptError string `json:"scriptError,omitempty"`
+	// Commit is what to commit once the script has run. It is nil if the script changes nothing that a file deploys.
+	Commit *finding.Commit `json:"commit,omitempty"`
 }
 
 // NewFlow identifies a flow that the operator is advised to deploy, so that the next run can be pointed at it.

@@ -74,7 +74,7 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 	if err != nil {
 		return o.explainUnknownGroup(ctx, q, err)
 	}
-	fixscript.WriteForObstacles(q.Store.Dir, x, "")
+	fixscript.WriteForObstacles(q.Store.Dir, q.Session, x, "")
 	if err := output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
 			return term.WriteIndentedJSON(w, x)

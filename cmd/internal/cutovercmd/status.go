@@ -78,8 +78,8 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	if !report.IsLive && len(report.Groups) == 0 {
 		return o.noWavesError()
 	}
-	fixscript.WriteForTasks(q.Store.Dir, report.Tasks)
-	fixscript.WriteForWayBack(q.Store.Dir, report.WayBack)
+	fixscript.WriteForTasks(q.Store.Dir, q.Session, report.Tasks)
+	fixscript.WriteForWayBack(q.Store.Dir, q.Session, report.WayBack)
 	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
 			return term.WriteIndentedJSON(output.WithVerdict(w, render.StatusVerdict(report)), report)

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/commit"
 	"github.com/mm2doctor/mm2doctor/diagnose/script"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
 )
@@ -13,8 +15,8 @@ import (
 // WriteForObstacles writes a script into dir for each obstacle (a problem that blocks the move) whose fix needs one,
 // and records the path or the error in the obstacle. File names begin with wave, the name of the moving set of groups,
 // so that one wave does not overwrite the scripts of another. wave is empty for a check.
-func WriteForObstacles(dir string, ready *cutover.Readiness, wave string) {
-	w := fileWriter{dir: dir, uses: map[string]int{}}
+func WriteForObstacles(dir string, s *session.Session, ready *cutover.Readiness, wave string) {
+	w := fileWriter{dir: dir, session: s, uses: map[string]int{}}
 	for i := range ready.Obstacles {
 		o := &ready.Obstacles[i]
 		// The flow for a failback always gets a script: in the wrong order, its steps start a replication loop.
@@ -46,8 +48,8 @@ func remedyName(o *cutover.Obstacle) string {
 
 // WriteForTasks writes a script into dir for each task whose fix needs one, and records the path or the error in the
 // task. The file names include no wave, because a change to a flow covers all waves.
-func WriteForTasks(dir string, tasks []cutover.Task) {
-	w := fileWriter{dir: dir, uses: map[string]int{}}
+func WriteForTasks(dir string, s *session.Session, tasks []cutover.Task) {
+	w := fileWriter{dir: dir, session: s, uses: map[string]int{}}
 	for i := range tasks {
 		if t := &tasks[i]; t.Fix.NeedsScript() {
 			action := strings.ReplaceAll(string(t.Kind), "-", " ")
@@ -58,34 +60,39 @@ func WriteForTasks(dir string, tasks []cutover.Task) {
 }
 
 // WriteForWayBack writes a script into dir for each step whose fix needs one. The cutover.WayBack may be nil.
-func WriteForWayBack(dir string, w *cutover.WayBack) {
+func WriteForWayBack(dir string, s *session.Session, w *cutover.WayBack) {
 	if w == nil {
 		return
 	}
-	writer := fileWriter{dir: dir, uses: map[string]int{}}
+	writer := fileWriter{dir: dir, session: s, uses: map[string]int{}}
 	for i := range w.Steps {
-		if s := &w.Steps[i]; s.Fix.NeedsScript() {
+		if step := &w.Steps[i]; step.Fix.NeedsScript() {
 			purpose := fmt.Sprintf("Takes step %d of the way back from %q to %q", i+1, w.Standby, w.Home)
-			s.FixScript = writer.write(nameset.FileName(string(s.Kind), w.Home, w.Standby), purpose, &s.Fix)
+			step.FixScript = writer.write(nameset.FileName(string(step.Kind), w.Home, w.Standby), purpose, &step.Fix)
 		}
 	}
 }
 
 // fileWriter writes scripts into a directory, and counts the uses of each name to keep the names distinct.
 type fileWriter struct {
-	dir  string
-	uses map[string]int
+	dir     string
+	session *session.Session // has the files that the scripts leave stale; nil if only the history was read
+	uses    map[string]int
 }
 
-// write writes the script of a fix. A name that was used before gets the suffix -part2, -part3, and so on.
+// write writes the script of a fix, and the files to commit. A name that was used before gets the suffix -part2, -part3, and so on.
 func (w fileWriter) write(name, purpose string, fix *finding.Fix) cutover.FixScript {
 	w.uses[name]++
 	if w.uses[name] > 1 {
 		name += fmt.Sprintf("-part%d", w.uses[name])
 	}
-	path, err := script.WriteInto(w.dir, name, purpose, fix)
-	if err != nil {
+	toCommit := commit.Of(fix.Steps, inputsOf(w.session))
+	path, err := script.WriteInto(w.dir, name, purpose, fix, &toCommit)
+	switch {
+	case err != nil:
 		return cutover.FixScript{ScriptError: err.Error()}
+	case toCommit.IsEmpty():
+		return cutover.FixScript{ScriptPath: path}
 	}
-	return cutover.FixScript{ScriptPath: path}
+	return cutover.FixScript{ScriptPath: path, Commit: &toCommit}
 }

@@ -19,7 +19,7 @@ func TestScriptsOfObstacles(t *testing.T) {
 		Obstacles: []cutover.Obstacle{returnFlow, returnFlow, {Fix: plain}},
 	}
 	store := history.Store{Dir: t.TempDir()}
-	WriteForObstacles(store.Dir, ready, "web")
+	WriteForObstacles(store.Dir, nil, ready, "web")
 	base := filepath.Join(store.Dir, "web-return-flow-b-to-a-1")
 	for i, want := range []string{base + ".sh", base + "-part2.sh", ""} {
 		if got := ready.Obstacles[i].FixScript; got != (cutover.FixScript{ScriptPath: want}) {

@@ -63,7 +63,7 @@ func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
 	waiting, cancel := run.Session.ContextWithDeadline(ctx)
 	defer cancel()
 	in := read.New(&run.Request)
-	rec := &record.Recorder{Store: run.Store, Now: run.Now, Sleep: run.Sleep, OnEvent: run.Report, Wave: w}
+	rec := &record.Recorder{Store: run.Store, Session: run.Session, Now: run.Now, Sleep: run.Sleep, OnEvent: run.Report, Wave: w}
 	rec.Move = run.moveToContinue(w, waves)
 	s, err := run.connect(waiting, in, rec, waves)
 	if err != nil {

@@ -30,7 +30,7 @@ func ReportRemaining(ctx context.Context, in *read.Reader, s *situation.Situatio
 	tasks := advice.Tasks(s, s.History.TasksAfterMove(s.Direction(), state), state.Flows)
 	ofOthers := advice.ThirdClusterTasks(s, history.CurrentMoves(rec.Store, waves), in.Deployment(s), in.DescribedFlow)
 	if tasks = append(tasks, ofOthers...); len(tasks) > 0 {
-		fixscript.WriteForTasks(rec.Store.Dir, tasks)
+		fixscript.WriteForTasks(rec.Store.Dir, rec.Session, tasks)
 		rec.Report(cutover.Event{Kind: cutover.EventRemaining, Tasks: tasks})
 	}
 }

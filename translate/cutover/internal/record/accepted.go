@@ -72,7 +72,7 @@ func (r *Recorder) StopUnlessReady(ready *cutover.Readiness) error {
 	if ready.Verdict == cutover.Ready {
 		return nil
 	}
-	fixscript.WriteForObstacles(r.Store.Dir, ready, r.Wave.Name)
+	fixscript.WriteForObstacles(r.Store.Dir, r.Session, ready, r.Wave.Name)
 	r.Report(cutover.Event{Kind: cutover.EventBlocked, Readiness: ready})
 	if ready.Verdict == cutover.Unknown {
 		return cutover.ErrUnknown

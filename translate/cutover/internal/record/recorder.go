@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/situation"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -13,6 +14,7 @@ import (
 // Recorder has the progress of one run: the move in its wave, and what only this process knows of it.
 type Recorder struct {
 	Store   history.Store
+	Session *session.Session // only for the files that are written beside a script
 	Now     func() time.Time
 	Sleep   func(context.Context, time.Duration) error
 	OnEvent func(cutover.Event)

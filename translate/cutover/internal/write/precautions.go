@@ -48,6 +48,6 @@ func stopTask(s *situation.Situation, rec *record.Recorder, f *flow.Flow) *cutov
 	}
 	stop := history.Task{Kind: history.TaskStopFlow, From: s.From.Alias, To: s.To.Alias}
 	tasks := advice.Tasks(s, []history.Task{stop}, s.Flows)
-	fixscript.WriteForTasks(rec.Store.Dir, tasks)
+	fixscript.WriteForTasks(rec.Store.Dir, rec.Session, tasks)
 	return &tasks[0]
 }
