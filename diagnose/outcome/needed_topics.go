@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -14,7 +15,7 @@ import (
 // it for any group.
 func NeedsReplica(row flow.GroupPartition) bool {
 	f := row.Flow
-	isConsumed := !row.SourcePartition().Absent() && !isUnsubscribed(row) && !isNoLongerRead(row)
+	isConsumed := !row.SourcePartition().Absent() && !isUnsubscribed(row) && !isNoLongerRead(row) && !isDrained(row)
 	comesAnotherWay := activity.MayBeReplicatedBack(f, row.Topic) || arrivesByOtherFlow(row)
 	return isConsumed && !f.IsKafkaOrMM2InternalTopic(row.Topic) && !comesAnotherWay
 }
@@ -65,4 +66,14 @@ func arrivesByOtherFlow(row flow.GroupPartition) bool {
 	}
 	isServedElsewhere := row.SyncSummary().Absent() && row.TargetOffset().ValueOr(0) > 0
 	return isServedElsewhere || slices.ContainsFunc(f.Model.FlowsInto(f.Target), delivers)
+}
+
+// isDrained reports whether the group has consumed all of a replica that a retired cluster has left behind, such as old.orders. The
+// target has that topic from the same cluster, so the group's subscription works there, and no offset in it can skip a record.
+func isDrained(row flow.GroupPartition) bool {
+	f, policy := row.Flow, row.Flow.EffectiveReplicationPolicy()
+	origin, isReplica, _ := policy.TopicSource(row.Topic)
+	isOfFormerCluster := policy.PrefixesNames() && isReplica && !slices.Contains(f.Model.ClusterAliases(), origin)
+	isOnTarget := isOfFormerCluster && f.Dst.Topic(row.Topic) != nil
+	return isOnTarget && !f.IsReplicatedTopic(row.Topic) && offsetbounds.HasConsumedAll(row, row.SourceOffset().ValueOr(-1))
 }
