@@ -41,6 +41,7 @@ const (
 	AcceptWasDrill     = "was-drill"      // it was one: only test consumers have run on its target
 	AcceptReplayed     = "replayed"       // the records that a failback has passed were produced again
 	AcceptNoReplay     = "no-replay"      // they will not be
+	AcceptRetired      = "retired"        // the cluster that the groups have left is gone for good
 )
 
 // namedObstacles lists the values that --accept takes besides finding codes.
@@ -50,7 +51,7 @@ var namedObstacles = []string{
 	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
 	SyncTowardsHome, TestOutput, AcceptAlreadyMoved, AcceptRealMove, AcceptWasDrill,
 	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay, LostStandby, StarvedFlow,
-	MixedTopics, NotOnSource,
+	MixedTopics, NotOnSource, AcceptRetired,
 }
 
 // ParseObstacleID validates a value of --accept and returns its ID. It ignores case, and takes a finding code with or

@@ -129,7 +129,10 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 			"--dry-run and any other --accept", strings.Join(accepted, ","))
 	case o.replayAnswer() != "" && len(o.Groups)+len(o.ExcludedGroups)+len(o.Topics) > 0:
 		return problem.Usagef("--accept %s answers for all groups and topics of the failover; omit --group, --exclude-group and --topic", accepted[0])
-	case o.onlyConfirmsMove(), o.replayAnswer() != "": // they ask nothing
+	case o.accepts(cutover.AcceptRetired) && (o.Reverse || o.SourceLost || o.Drill || o.DryRun || len(accepted) > 1):
+		return problem.Usagef("--accept retired only records that, and moves nothing; omit --reverse, --source-lost, --drill, " +
+			"--dry-run and any other --accept")
+	case o.onlyConfirmsMove(), o.replayAnswer() != "", o.accepts(cutover.AcceptRetired): // they ask nothing
 		return history.CheckName(name)
 	case o.QuietPeriod <= 0:
 		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
@@ -150,6 +153,11 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	}
 	if o.replayAnswer() != "" {
 		err := o.recordReplay(name, events, isJSON)
+		events.Verdict = o.verdict(nil, err)
+		return err
+	}
+	if o.accepts(cutover.AcceptRetired) {
+		err := o.recordRetirement(name, events, isJSON)
 		events.Verdict = o.verdict(nil, err)
 		return err
 	}
