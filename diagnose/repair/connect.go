@@ -290,20 +290,29 @@ func (d connect) hasNoTasks(connector string) condition {
 	}
 }
 
+func (d connect) isDeleted(connector string) condition {
+	name := d.ConnectorName(connector)
+	return condition{
+		Goal:    name + " is deleted",
+		Test:    CurlWorkerCommand(d.Flow, "", "/connectors") + " | grep -qvF " + finding.ShellQuote(finding.JSONText(name)),
+		Found:   d.curl("", connector, "/status") + statesAndErrors,
+		Failure: name + " still exists",
+	}
+}
+
 // isStopped holds once the connector's tasks are gone. If the worker's version is unknown, the user may have stopped the
 // connector or deleted it.
 func (d connect) isStopped(connector string) condition {
 	name := d.ConnectorName(connector)
-	isGone := CurlWorkerCommand(d.Flow, "", "/connectors") + " | grep -qvF " + finding.ShellQuote(finding.JSONText(name))
 	hasNoTasks := d.curl("", connector, "/status") + ` | grep -q '"STOPPED".*"tasks":\[]'`
 	states := d.curl("", connector, "/status") + statesAndErrors
 	switch workerAtLeast(d.Flow, 3, 5, 0) {
 	case tristate.No:
-		return condition{Goal: name + " is deleted", Test: isGone, Found: states, Failure: name + " still exists"}
+		return d.isDeleted(connector)
 	case tristate.Yes:
 		return condition{Goal: name + " is stopped", Test: hasNoTasks, Found: states, Failure: name + " is not stopped"}
 	}
-	return condition{Goal: name + " is stopped", Test: "{ " + isGone + " || " + hasNoTasks + "; }", Found: states, Failure: name + " is not stopped"}
+	return condition{Goal: name + " is stopped", Test: "{ " + d.isDeleted(connector).Test + " || " + hasNoTasks + "; }", Found: states, Failure: name + " is not stopped"}
 }
 
 func (d connect) start(connectors []string) action {
