@@ -147,6 +147,38 @@ func TestTheEarlierFeedEndsFirst(t *testing.T) {
 		".*old->dr.enabled = false.*clusters = new, dr.*start MirrorMaker 2", check...)
 }
 
+func TestAChangeOfFeedClosesTheEarlierFlow(t *testing.T) {
+	e := newThreeClusters(t)
+	e.write("new", "orders", "old", 0, 300)
+	e.write("dr", "orders", "old", 0, 340)
+	e.write("dr", "logs", "old", 0, 10)
+	flows := identityPolicy + "topics=.*\nold->new.enabled=true\nold->dr.enabled=true\n"
+	e.configure(flows)
+	check := e.cutover("check", "--flow", "new:dr", "-v")
+	const closed = `orders, (?!__fed-by-new$|logs$).*`
+	e.expect(1, `about\s+2\s+min.*Up\s+to\s+40\s+records\s+may\s+arrive\s+twice.*old->dr.topics.exclude = [^\n]*`+regexp.QuoteMeta(closed), check...)
+
+	e.configure(flows + "old->dr.topics.exclude=" + closed + "\n")
+	e.expect(0, "change of feed is not finished.*cutover check [^\n]*--flow new:dr", e.cutover("status")...)
+	if _, out, _ := run(append(check, e.config)...); !strings.Contains(out, "new->dr.enabled = true") || strings.Contains(out, "__fed-by") {
+		t.Errorf("the new flow must take new topics:\n%s", out)
+	}
+}
+
+func TestRetiredClusterIsNotMissed(t *testing.T) {
+	e := newFanOut(t, "old->dr.enabled=false\n")
+	e.expect(0, "", e.cutover("run", "first", "--accept", "unknown-replication,resumed", "--yes", "--quiet-period", "40ms")...)
+	e.clusters["old"].Close()
+	e.expect(3, `reading cluster "old"`, e.cutover("status")...)
+	e.expect(0, `"old" is recorded as retired`, e.cutover("run", "first", "--accept", "retired")...)
+	e.expect(3, `reading cluster "old"`, e.cutover("status")...)
+
+	text, err := os.ReadFile(e.config)
+	e.check(err)
+	e.check(os.WriteFile(e.config, append(text, "old->new.enabled=false\n"...), 0o600))
+	e.expect(0, `^DONE +1 group: 1 moved; "old" is retired.*No flow is left`, e.cutover("status")...)
+}
+
 func TestANewFeedWithPrefixedNames(t *testing.T) {
 	e := newThreeClusters(t)
 	e.write("new", "old.orders", "old", 0, 300)
@@ -267,7 +299,7 @@ func TestAFailoverGoesToAStandby(t *testing.T) {
 	e.check(os.WriteFile(e.config, []byte(remaining), 0o600))
 	e.expect(3, `no longer has cluster "old".*cutover check [^\n]*--flow new:dr`, e.cutover("status")...)
 	e.check(os.WriteFile(e.config, []byte(remaining+"new->dr.enabled=true\n"), 0o600))
-	if _, out, errs := run(e.cutover("status", e.config)...); strings.Contains(out, "--flow new:dr") || !strings.Contains(out, "billing") {
+	if _, out, errs := run(e.cutover("status", e.config)...); strings.Contains(out, "cutover check") || !strings.Contains(out, "billing") {
 		t.Errorf("new->dr is enabled, but:\n%s%s", out, errs)
 	}
 }

@@ -26,6 +26,11 @@ type Row struct {
 	isRightButStopped  bool // a failover now would do no harm to any of the groups, but the flow has stopped, or may have
 }
 
+// IsProtected reports whether the groups would get every record after a failover, now and as they go on consuming.
+func (row Row) IsProtected() bool {
+	return !row.isAtRisk && (row.Harm == Resumes || row.Harm == HasExcessDuplicates && row.State == Degraded)
+}
+
 // Case is what the groups of one row have in common.
 type Case struct {
 	Flow string

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
@@ -128,6 +129,14 @@ func (s *Session) MarkClusterLost(alias string) {
 			Advice:  "omit --source-lost when the cluster is reachable again",
 		}
 	}
+}
+
+// ForgetCluster makes TakeSnapshot leave out a cluster and its flows. s must be a fork.
+func (s *Session) ForgetCluster(alias string) {
+	r := &s.Request
+	hasCluster := func(f snapshot.Flow) bool { return f.Source == alias || f.Target == alias }
+	r.Flows, r.UnselectedFlows = slices.DeleteFunc(r.Flows, hasCluster), slices.DeleteFunc(slices.Clone(r.UnselectedFlows), hasCluster)
+	r.Clusters = slices.DeleteFunc(r.Clusters, func(c collect.Cluster) bool { return c.Alias == alias })
 }
 
 // IncludeReverseFlow makes TakeSnapshot also read flow b->a when given a->b, if the configuration enables it. That flow replicates the

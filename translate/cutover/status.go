@@ -15,6 +15,8 @@ type Status struct {
 	Tool          finding.ToolInfo      `json:"tool"`
 	Command       string                `json:"command"`
 	Groups        []history.GroupStatus `json:"groups"`
+	Protection    []Protection          `json:"protection,omitempty"` // for each cluster that has groups, and could be read
+	Retired       []history.Retirement  `json:"retired,omitempty"`
 	Tasks         []Task                `json:"tasks"` // what is left to do, the most urgent first
 	IsLive        bool                  `json:"live"`  // the clusters were contacted
 	Dir           string                `json:"directory"`
@@ -23,6 +25,8 @@ type Status struct {
 	Notes         []string              `json:"notes,omitempty"`      // risks for which there is no task
 	WayBack       *WayBack              `json:"wayBack,omitempty"`    // after a failover whose source has returned
 
+	// HasEnded is set if a retired cluster has taken the last flow with it.
+	HasEnded bool `json:"-"`
 	// HasUncheckedGroups is set if groups have left the pair of clusters that was read. A note names them.
 	HasUncheckedGroups bool `json:"-"`
 }

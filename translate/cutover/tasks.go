@@ -30,6 +30,10 @@ type Task struct {
 	ReplicatesLostRecords bool `json:"replicatesLostRecords,omitempty"`
 	// RenamesTopics is set if the flow is known to give each topic another name.
 	RenamesTopics bool `json:"-"`
+	// MovesProducers is set if Command moves the last producers away from a cluster that is to be shut down.
+	MovesProducers bool `json:"-"`
+	// Draining are the groups that have yet to consume replicas which their standby gets only from a cluster that is to be shut down.
+	Draining []string `json:"draining,omitempty"`
 	// Replay is set for the task replay-lost.
 	Replay *Replay `json:"replay,omitempty"`
 	// Step is the step of the way back that carries out the task together with others, if there is one.

@@ -53,13 +53,20 @@ func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 		note = fmt.Sprintf("the history in %q stays as it was last read: %v", r.Store.Dir, err)
 	case err != nil:
 		note = fmt.Sprintf("the history in %q is not used: %v", r.Store.Dir, err)
-	case !isUsed && r.IsArgument && HasAnyWritten(r.waves):
+	case !isUsed && r.IsArgument && HasAnyWritten(r.waves) && !leadsToSourceOf(r.waves, snap):
 		note = fmt.Sprintf("no wave in %q has moved a group between these clusters", r.Store.Dir)
 	}
 	if note != "" && r.lastNote == "" {
 		r.Note(note)
 	}
 	r.lastNote = note
+}
+
+// leadsToSourceOf reports whether a wave has moved to the source of one of a snapshot's flows, as after a migration.
+func leadsToSourceOf(waves []*Wave, snap *snapshot.Snapshot) bool {
+	return slices.ContainsFunc(FlowsOf(waves), func(id mm2.FlowID) bool {
+		return slices.ContainsFunc(snap.Flows, func(f snapshot.Flow) bool { return f.Source == id.Target })
+	})
 }
 
 // refresh reads the waves if a file has changed.

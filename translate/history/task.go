@@ -62,13 +62,14 @@ const (
 	TaskContinueMove   TaskKind = "continue-move"    // their move has not written its offsets
 	TaskStartConsumers TaskKind = "start-consumers"  // their move has not seen them resume
 
-	TaskStopFlow      TaskKind = "stop-flow"      // its source is lost
-	TaskExcludeGroups TaskKind = "exclude-groups" // its group offset sync can still change their offsets
-	TaskAwaitOldTask  TaskKind = "await-old-task" // it excludes them, but a task with the earlier settings may still run
-	TaskResumeFlow    TaskKind = "resume-flow"    // it is stopped, but keeps a standby, or brings Groups their records
-	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
-	TaskChangeFeed    TaskKind = "change-feed"    // To no longer gets Topics, or is no longer the standby of Groups, until a flow leads there
-	TaskUnlistCluster TaskKind = "unlist-cluster" // From is lost, and keeps the other flows of a dedicated MirrorMaker 2 from starting
+	TaskStopFlow         TaskKind = "stop-flow"         // its source is lost
+	TaskExcludeGroups    TaskKind = "exclude-groups"    // its group offset sync can still change their offsets
+	TaskAwaitOldTask     TaskKind = "await-old-task"    // it excludes them, but a task with the earlier settings may still run
+	TaskResumeFlow       TaskKind = "resume-flow"       // it is stopped, but keeps a standby, or brings Groups their records
+	TaskIncludeGroups    TaskKind = "include-groups"    // they are back on its source, and it excludes them
+	TaskChangeFeed       TaskKind = "change-feed"       // To no longer gets Topics, or is no longer the standby of Groups, until a flow leads there
+	TaskRecordRetirement TaskKind = "record-retirement" // the input no longer has From, which nobody has declared gone for good
+	TaskUnlistCluster    TaskKind = "unlist-cluster"    // From is lost, and keeps the other flows of a dedicated MirrorMaker 2 from starting
 
 	TaskMoveProducers TaskKind = "move-producers" // those of Topics have yet to follow Groups
 	TaskReplayLost    TaskKind = "replay-lost"    // Groups have passed the records that a failover has left on From

@@ -17,6 +17,9 @@ func (m migration) closingTasks() (tasks []Task) {
 	case m.maySwitchOffSource():
 		t := m.forwardTask(TaskSwitchOff)
 		t.Groups, t.Topics = m.staying, m.topicsInUse()
+		if unmoved := m.topicsInNoMove(t.Topics); len(t.Groups) == 0 && len(unmoved) > 0 && !m.wasFailover() {
+			t.Forward = &NextMove{To: m.to, Topics: unmoved}
+		}
 		tasks = append(tasks, t)
 	case m.mayRemoveFlow():
 		t := m.forwardTask(TaskRemoveReturnFlow)
@@ -119,6 +122,13 @@ func (m migration) topicsInUse() []string {
 		}
 	}
 	return inUse
+}
+
+// topicsInNoMove returns those of the source's topics that the flow replicates, and whose producers no move has taken along.
+func (m migration) topicsInNoMove(topics []string) []string {
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
+		return m.forward == nil || !m.forward.IsReplicatedTopic(topic) || m.history.ProducersOf(topic).Cluster == m.to
+	})
 }
 
 // applicationTopics returns the source's topics, without those that Kafka or MirrorMaker 2 writes.

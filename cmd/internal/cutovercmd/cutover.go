@@ -35,8 +35,9 @@ type cutoverOptions struct {
 	Accept         []string
 	ConsumersOnly  bool
 
-	dirFlag       string
-	exportCommand string // see render.PodOptions
+	showsProtection bool // the command says which groups are protected
+	dirFlag         string
+	exportCommand   string // see render.PodOptions
 }
 
 func newCutoverOptions(s *term.Streams) *cutoverOptions {
@@ -158,7 +159,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q request.Request, err er
 		return q, err
 	}
 	q.Planning = o.PlannerOptions(budget, nil)
-	d := &diagnosing.Options{CommonOptions: o.CommonOptions}
+	d := &diagnosing.Options{CommonOptions: o.CommonOptions, SettlesDoubts: o.showsProtection}
 	d.AddKnownStateFile()
 	q.Diagnosis = d.WithStateFile(d.DiagnoseOptions(0))
 	q.Diagnosis.ValidateSnapshot = nil

@@ -25,14 +25,15 @@ import (
 // NewStatus returns the command cutover status.
 func NewStatus(s *term.Streams) *cobra.Command {
 	o := newCutoverOptions(s)
-	o.ReadsFormerSource = true
+	o.ReadsFormerSource, o.showsProtection = true, true
 	c := &cobra.Command{
 		Use:   "status [CONFIG...]",
-		Short: "Show where each group runs, and what is left to do",
-		Long: `Compares the history of all waves with the members and offsets of each group on both clusters, and lists the steps that
-are left. Without a configuration it shows only the history.
+		Short: "Show where each group runs, what protects it, and what is left to do",
+		Long: `Says which groups are protected, and what to type if their cluster is lost. It compares the history of all waves with the
+members and offsets of each group, and lists the steps that are left. Without a configuration it shows only the history.
 
-Exit code 1 means that the clusters contradict the history or replicate in a loop, and 3 that a cluster could not be read.`,
+Exit code 1 means that the clusters contradict the history or replicate in a loop, and 3 that a cluster could not be read.
+It does not depend on whether the groups are protected; that of diagnose does.`,
 		Example: "  mm2doctor cutover status mm2.properties",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.load(c, args); err != nil {
@@ -45,7 +46,7 @@ Exit code 1 means that the clusters contradict the history or replicate in a loo
 	o.AddReadRateFlag(c)
 	o.addDirFlag(c)
 	c.Flags().Lookup("topic").Hidden, c.Flags().Lookup("group").Hidden = true, true
-	c.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show a row for each group, all names and tasks, and the full commands of fixes")
+	c.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show a row for each group, all names and tasks, the way back, and the full commands of fixes")
 	o.addQuietFlag(c)
 	output.AddFlag(c, &o.Output, "text", "json")
 	cmdline.SetShortHelp(c, "dir", "output")
@@ -68,6 +69,9 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		}
 		defer q.Session.Close()
 		q.KeptStateFile = o.ConfiguredStateFile()
+		if given := o.stateArgument(); given != nil {
+			q.StatePath = given[0]
+		}
 		q.WatchCommand = func(flags ...string) string { return o.otherCommandLine("watch", flags) }
 		q.StatusCommand = o.statusCommandLine
 	}

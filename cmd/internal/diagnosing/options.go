@@ -55,6 +55,8 @@ type Options struct {
 	Tree       bool
 	ShowGroups bool
 	Partitions string
+	// SettlesDoubts lets a command without --records read as diagnose does by default, so that both give one answer.
+	SettlesDoubts bool
 	// Followed is set by follow and watch --state-out; see operations.RecordComparer.
 	Followed func(ctx context.Context, flow string) *follow.Shared
 

@@ -16,9 +16,9 @@ func (o *Options) forbidsRecords() bool {
 	return o.recordsFlag != nil && o.recordsFlag.Changed && !o.Records
 }
 
-// addRecordReaders lets the diagnosis read records. It adds none for cutover, whose plan compares them.
+// addRecordReaders lets the diagnosis read records. It adds none for a move of cutover, whose plan compares them.
 func (o *Options) addRecordReaders(opts *diagnose.Options) {
-	if o.recordsFlag == nil && !o.Records {
+	if o.recordsFlag == nil && !o.Records && !o.SettlesDoubts {
 		return
 	}
 	comparer := &operations.RecordComparer{IsRepeated: o.isWatching, Followed: o.Followed, ConsumedOnTarget: o.History.ConsumedOnTarget}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // WriteForObstacles writes a script into dir for each obstacle (a problem that blocks the move) whose fix needs one,
@@ -51,7 +52,11 @@ func remedyName(o *cutover.Obstacle) string {
 func WriteForTasks(dir string, s *session.Session, tasks []cutover.Task) {
 	w := fileWriter{dir: dir, session: s, uses: map[string]int{}}
 	for i := range tasks {
-		if t := &tasks[i]; t.Fix.NeedsScript() {
+		t := &tasks[i]
+		// A retirement must be recorded only after the flows are gone.
+		if isRetirement := t.Kind == history.TaskSwitchOff && len(t.Fix.Steps) > 0; isRetirement {
+			t.FixScript = w.write(nameset.FileName("retire", t.From), "Removes the flows of "+t.From+", and records its retirement", &t.Fix)
+		} else if t.Fix.NeedsScript() {
 			action := strings.ReplaceAll(string(t.Kind), "-", " ")
 			purpose := fmt.Sprintf("Changes %s->%s after a move: %s", t.From, t.To, action)
 			t.FixScript = w.write(nameset.FileName(string(t.Kind), t.From, "to", t.To), purpose, &t.Fix)

@@ -9,6 +9,7 @@ import (
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -101,6 +102,7 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 }
 
 func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Options) error {
+	writeProtection(out, s, o)
 	out.Blank()
 	if len(s.Groups) > 0 && form.rowOf != nil {
 		if err := out.Table(statusTable(statusRows(s.Groups, form.rowOf), s.IsLive, o.Screen)); err != nil {
@@ -132,6 +134,9 @@ func (form statusForm) writeTasks(out *layout.FieldWriter, s *cutover.Status, o 
 		default:
 			writeTask(out, taskLabel(task.Kind), &task, o)
 		}
+	}
+	if !o.Verbose && !hasRequiredTask && slices.ContainsFunc(s.Tasks, func(t cutover.Task) bool { return t.Step == "" && isOfferToGoBack(s, t) }) {
+		out.Field(layout.Field{Label: "way back", Text: "-v shows it."})
 	}
 	if len(deferred) > 0 {
 		out.Field(layout.Field{Label: "later", Text: "After that, this command shows " + strings.Join(deferred, ", and ") + "."})
@@ -168,7 +173,9 @@ func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
 	if i := slices.IndexFunc(s.Groups, func(g history.GroupStatus) bool { return g.State == history.AtHomeOnTarget }); i >= 0 {
 		note("Source and target are those of " + s.Groups[i].Flow + ".")
 	}
-	if !s.IsLive {
+	if s.HasEnded {
+		note("No flow is left, so the groups have no standby.")
+	} else if !s.IsLive {
 		note("This status comes only from the recorded moves. To check the " +
 			"clusters and see what is left to do, add the MirrorMaker 2 configuration to the command.")
 	}
@@ -192,6 +199,8 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		return "BROKEN", term.StyleError, text
 	case len(s.ReadErrors) > 0:
 		return "UNKNOWN", term.StyleUnknown, text
+	case s.HasEnded:
+		return "DONE", term.StyleSuccess, text
 	case !s.IsLive:
 		return "UNCONFIRMED", term.StyleUnknown, text + "; the clusters were not read"
 	case hasRequiredStep(s):
@@ -221,6 +230,12 @@ func summarizeStatus(s *cutover.Status) string {
 	}
 
 	text := strings.TrimSuffix(count(len(sorted.Set(all)), "group")+": "+strings.Join(parts, ", "), ": ")
+	if n := lists.Sum(s.Protection, countFailingStandby); n > 0 {
+		text += fmt.Sprintf("; %s not protected", finding.FormatCount(n))
+	}
+	for _, r := range s.Retired {
+		text += fmt.Sprintf("; %q is retired", r.Cluster)
+	}
 	if s.HasLoop() {
 		text = "the flows form a replication loop; " + text
 	}

@@ -119,6 +119,8 @@ func describeFlowTask(t *cutover.Task, o Options) string {
 			"standby.", t.From, flow, t.To)
 	case history.TaskChangeFeed:
 		return describeMissingFeed(t, o) + " This command shows how to set up " + flow + ":"
+	case history.TaskRecordRetirement:
+		return fmt.Sprintf("If %q is gone for good, record that:", t.From)
 	case history.TaskUnlistCluster:
 		return fmt.Sprintf("Dedicated MirrorMaker 2 does not start while %q is lost and still under clusters. Remove it before "+
 			"you start the other flows.", t.From)
@@ -129,6 +131,9 @@ func describeFlowTask(t *cutover.Task, o Options) string {
 }
 
 func describeMissingFeed(t *cutover.Task, o Options) string {
+	if len(t.Groups)+len(t.Topics) == 0 {
+		return fmt.Sprintf("The change of feed is not finished, and %q gets no new records.", t.To)
+	}
 	if len(t.Groups) > 0 {
 		return fmt.Sprintf("The groups on %q have no standby: nothing replicates from there to %q.", t.From, t.To)
 	}
@@ -174,6 +179,17 @@ func describeOptionalTask(t *cutover.Task, o Options) string {
 
 func describeSwitchOff(t *cutover.Task, o Options) string {
 	switch {
+	case len(t.Fix.Steps) > 0:
+		text := fmt.Sprintf("Retire %q, once you no longer need to fail back. All its groups and producers have moved.", t.From)
+		if len(t.Topics) > 0 {
+			text = fmt.Sprintf("Retire %q, once you no longer need to fail back, nor these topics, which no flow replicates: %s.",
+				t.From, o.names(t.Topics))
+		}
+		return text + " First check that it has no record that others lack:"
+	case len(t.Draining) > 0:
+		return fmt.Sprintf("Before %q can be retired, let these groups consume the rest of its records on %q: %s.", t.From, t.To, o.names(t.Draining))
+	case t.MovesProducers:
+		return fmt.Sprintf("Before %q can be retired, move the producers of the topics that no wave has: %s.", t.From, o.names(t.Topics))
 	case len(t.Groups) > 0:
 		return fmt.Sprintf("Shut down cluster %q, but only after these groups no longer run there: "+
 			"%s.", t.From, o.names(t.Groups))

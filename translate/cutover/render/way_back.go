@@ -286,6 +286,6 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 func tasksBesideWayBack(s *cutover.Status, o Options) []cutover.Task {
 	return slices.DeleteFunc(slices.Clone(s.Tasks), func(t cutover.Task) bool {
 		isForStaying := t.Kind == history.TaskSwitchOff || t.Kind == history.TaskExcludeBeforeResume
-		return t.Step != "" || s.WayBack != nil && isForStaying && !o.Verbose
+		return t.Step != "" || !o.Verbose && (s.WayBack != nil && isForStaying || isOfferToGoBack(s, t))
 	})
 }

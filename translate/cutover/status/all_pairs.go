@@ -10,15 +10,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/task"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/request"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// readAllPairs is for a deployment in which no wave and no flag chooses two of its clusters. It lists the groups of each flow
-// along which they could move.
-func readAllPairs(ctx context.Context, q request.Request, model *flow.Model) (*cutover.Status, error) {
+// readAllPairs lists the groups of each flow along which they could move.
+func readAllPairs(ctx context.Context, q request.Request, model *flow.Model, waves []*history.Wave) (*pairStatus, error) {
 	flows := nameset.Filter(model.Flows, leadsToStandby)
 	if len(flows) == 0 {
 		flows = model.Flows
@@ -26,14 +24,14 @@ func readAllPairs(ctx context.Context, q request.Request, model *flow.Model) (*c
 	flows = nameset.Filter(flows, func(f *flow.Flow) bool { // either direction shows the whole pair
 		return f.Source < f.Target || !slices.Contains(flows, f.ReverseFlow())
 	})
-	statuses, errs := make([]*cutover.Status, len(flows)), make([]error, len(flows))
+	statuses, errs := make([]*pairStatus, len(flows)), make([]error, len(flows))
 	var reads task.Group // each waits for the groups' next commits
 	for i, f := range flows {
 		own := q
 		own.Session, own.Planning.Flow = q.Session.Fork(), f.Name()
 		reads.Go(func() {
 			defer own.Session.Close()
-			statuses[i], errs[i] = readPair(ctx, own, nil)
+			statuses[i], errs[i] = readPair(ctx, own, waves)
 		})
 	}
 	reads.Wait()
@@ -44,6 +42,7 @@ func readAllPairs(ctx context.Context, q request.Request, model *flow.Model) (*c
 	for _, s := range statuses[1:] {
 		all.Groups, all.Tasks = append(all.Groups, s.Groups...), append(all.Tasks, s.Tasks...)
 		all.ReadErrors, all.Notes = sorted.Set(append(all.ReadErrors, s.ReadErrors...)), sorted.Set(append(all.Notes, s.Notes...))
+		all.unread = sorted.Set(append(all.unread, s.unread...))
 	}
 	all.Groups = withoutRepeatedGroups(all.Groups)
 	return all, nil

@@ -21,11 +21,11 @@ const commitPause = 6 * time.Second
 
 // compareWithClusters completes a status that was built from the history, the stored record of the moves. It adds the
 // groups that are in no wave (a set of groups that move together), corrects each group's state by what the clusters
-// show, and lists what is left to do. An unreachable cluster is reported in status.ReadErrors.
-func compareWithClusters(ctx context.Context, in *read.Reader, s *situation.Situation, status *cutover.Status) error {
+// show, and lists what is left to do. It returns the unreachable clusters, whose errors are in status.ReadErrors.
+func compareWithClusters(ctx context.Context, in *read.Reader, s *situation.Situation, status *cutover.Status) (unread []string, _ error) {
 	errs, err := in.ConnectToReachable(ctx, s)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	in.Pair(ctx, s)
 	addGroupsInNoWave(s, status, in.ListGroups(ctx, s, errs))
@@ -45,7 +45,8 @@ func compareWithClusters(ctx context.Context, in *read.Reader, s *situation.Situ
 	dropDeparted(s, status)
 	dropEarlierHops(status, s.History.Home)
 
-	for _, alias := range slices.Sorted(maps.Keys(errs)) {
+	unread = slices.Sorted(maps.Keys(errs))
+	for _, alias := range unread {
 		status.ReadErrors = append(status.ReadErrors, secret.MaskLogins(errs[alias].Error()))
 	}
 	for _, err := range s.History.PlanErrors() {
@@ -60,7 +61,7 @@ func compareWithClusters(ctx context.Context, in *read.Reader, s *situation.Situ
 	addRequiredTasks(status, advice.ThirdClusterTasks(s, history.CurrentMoves(in.Store, s.Waves), in.Deployment(s), in.DescribedFlow))
 	status.Notes = slices.Concat(status.Notes, progressNotes(s.History), resumingFlowNotesOfHistory(s, seen, status.WayBack))
 	addDrillTasks(ctx, in, s, status)
-	return nil
+	return unread, nil
 }
 
 // addRequiredTasks keeps the optional tasks last.

@@ -10,8 +10,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/advice"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/read"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/situation"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/request"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // Read reads the waves' files and, if q has a session, compares them with the clusters.
@@ -21,15 +23,52 @@ func Read(ctx context.Context, q request.Request) (*cutover.Status, error) {
 		return nil, err
 	}
 
-	if len(waves) == 0 && q.Session != nil && q.Planning.Flow == "" && q.Session.IsLive() {
-		if model := q.Session.ConfiguredModel(); model.HasThirdCluster() {
-			return readAllPairs(ctx, q, model)
+	retired, err := retiredClusters(q)
+	if err != nil {
+		return nil, err
+	}
+	pairs, err := readPairs(ctx, q, waves, retired)
+	if err != nil {
+		return nil, err
+	}
+	if pairs.Retired = retired; pairs.IsLive {
+		err = addDeployment(ctx, q, pairs)
+	}
+	return pairs.Status, err
+}
+
+// pairStatus is the status of one or more pairs of clusters, with what else was found while they were read.
+type pairStatus struct {
+	*cutover.Status
+	situation *situation.Situation // of the first pair
+	unread    []string             // the aliases of the clusters that could not be read
+}
+
+// readPairs reads the pair that --flow or the last wave names. If there is none, or a cluster of it is retired, the flows name the pairs.
+func readPairs(ctx context.Context, q request.Request, waves []*history.Wave, retired []history.Retirement) (*pairStatus, error) {
+	if q.Session == nil || !q.Session.IsLive() {
+		return readPair(ctx, q, waves)
+	}
+	named, model := q.Planning.Flow, q.Session.ConfiguredModel()
+	if named == "" && len(waves) > 0 {
+		named = waves[len(waves)-1].Flow
+	}
+	isRetired := hasRetiredEnd(mm2.ParseFlowID(planner.NormalizeFlowName(named)), retired)
+	switch {
+	case isRetired && len(model.Flows) == 0:
+		q.Session = nil
+		recorded, err := readPair(ctx, q, waves)
+		if err == nil {
+			recorded.HasEnded = true
 		}
+		return recorded, err
+	case isRetired, named == "" && model.HasThirdCluster():
+		return readAllPairs(ctx, q, model, waves)
 	}
 	return readPair(ctx, q, waves)
 }
 
-func readPair(ctx context.Context, q request.Request, waves []*history.Wave) (*cutover.Status, error) {
+func readPair(ctx context.Context, q request.Request, waves []*history.Wave) (*pairStatus, error) {
 	status := &cutover.Status{
 		SchemaVersion: cutover.SchemaVersion,
 		Tool:          q.Planning.Tool,
@@ -50,15 +89,16 @@ func readPair(ctx context.Context, q request.Request, waves []*history.Wave) (*c
 	if !in.IsLive() {
 		status.Tasks = append(status.Tasks, advice.Tasks(s, s.History.UnfinishedMoveTasks(status.Groups), nil)...)
 		addDrillTasks(ctx, in, s, status)
-		return status, nil
+		return &pairStatus{Status: status, situation: s}, nil
 	}
 
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
-	if err := cmp.Or(compareWithClusters(reading, in, s, status), ctx.Err()); err != nil {
+	unread, err := compareWithClusters(reading, in, s, status)
+	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
 	}
-	return status, nil
+	return &pairStatus{status, s, unread}, nil
 }
 
 // addRecordedGroups adds the recorded status of the groups of all waves, one pair of clusters after the other. live is

@@ -38,8 +38,14 @@ func moveCommand(s *situation.Situation, m *history.NextMove) string {
 		return FailoverCommand(s, s.History.OtherCluster(m.To), m.To)
 	case len(m.Topics) > 0:
 		return CommandTo(s, suggestedWave(s, "producers"), m.To, moveFlags(m)...)
+	case len(m.Groups) == 0 && !m.IsConsumersOnly && hasOnlyOnePlannedMove(s.History): // its own summary has printed this command
+		return CommandTo(s, s.History.Waves[0], m.To, moveFlags(m)...)
 	}
 	return CommandTo(s, suggestedWave(s, "back"), m.To, moveFlags(m)...)
+}
+
+func hasOnlyOnePlannedMove(h *history.History) bool {
+	return len(h.Waves) == 1 && len(h.Waves[0].Moves) == 1 && len(h.Written) == 1 && !h.Written[0].IsFailover()
 }
 
 // moveFlags returns the flags of cutover run for a suggested move, except those that give its direction.
@@ -91,9 +97,9 @@ func WaveNamed(s *situation.Situation, name string) *history.Wave {
 
 // FailoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose
 // offers.
-func FailoverCommand(s *situation.Situation, from, to string) string {
+func FailoverCommand(s *situation.Situation, from, to string, flags ...string) string {
 	id := mm2.FlowID{Source: from, Target: to}
-	return s.RunCommand(&history.Wave{Name: history.FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
+	return s.RunCommand(&history.Wave{Name: history.FailoverWave}, append([]string{"--flow", id.FlagValue(), "--source-lost"}, flags...)...)
 }
 
 // EndAsDrillCommand returns the command line that declares the wave's last move a drill, and ends it.

@@ -26,6 +26,7 @@ func Tasks(s *situation.Situation, remaining []history.Task, flows history.Flows
 			Fix:                   taskFix(t, flows[t.From]),
 			OldTaskSeconds:        t.OldTaskSeconds,
 			ReplicatesLostRecords: t.ReplicatesLostRecords,
+			MovesProducers:        t.Kind == history.TaskSwitchOff && t.Forward != nil,
 		}
 		if f := flows[t.From]; f != nil {
 			task.RenamesTopics = f.EffectiveReplicationPolicy().Kind == mm2.PolicyDefault
