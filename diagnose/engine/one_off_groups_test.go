@@ -30,6 +30,8 @@ func TestPendingOneOffGroupGetsALineForItsLike(t *testing.T) {
 		{other: "ci-smoke-0a1b2c3d", state: kafka.StateEmpty, expected: []string{"ci-smoke-0a1b2c3d"}, want: forOne},
 		{other: "ci-smoke-0a1b2c3d", state: kafka.StateStable, want: forOne},
 		{other: "ci-smoke-reporter", state: kafka.StateEmpty, want: forOne},
+		{other: "ci-smoke-4711", state: kafka.StateEmpty, want: forAll},
+		{other: "ci-smoke-01", state: kafka.StateEmpty, want: forOne},
 		{other: "ci-other", state: kafka.StateStable, want: forAll},
 	} {
 		s := livedIn(t, "one-off-group")

@@ -44,10 +44,11 @@ var blank = lazy.MustCompile(`[\s\p{Z}]`)
 // withoutBlanks puts a wildcard for each blank, because the screen joins blanks and the settings file trims them.
 func withoutBlanks(name string) string { return blank.ReplaceAllString(name, "?") }
 
-// generatedName matches a name that ends in a random ID or a UUID, such as ci-smoke-38750e47, and captures what precedes that.
-var generatedName = lazy.MustCompile(`^(.*?[-_.])[0-9a-f]{8}[0-9a-f-]*$`)
+// generatedName matches a name that ends in a random ID, a UUID or the number of a build, such as ci-smoke-38750e47 or ci-4711,
+// and captures what precedes that. Shorter numbers tell the instances of one application apart.
+var generatedName = lazy.MustCompile(`^(.*?[-_.])(?:[0-9a-f]{8}[0-9a-f-]*|\d{4,})$`)
 
-// HasGeneratedName reports whether a group's name ends in a random ID.
+// HasGeneratedName reports whether a group's name ends in a random ID or the number of a build.
 func HasGeneratedName(group string) bool { return generatedName.MatchString(group) }
 
 // prefixOfOneOff returns a name without its generated ID, or else without its last part.
