@@ -78,9 +78,9 @@ func (d *Feed) closingStep() Step {
 	f := d.Earlier
 	filters := func(own *flow.Flow, class string) finding.NamedValues {
 		patterns := slices.Concat(
-			slices.DeleteFunc(filterList(own, class, mm2.KeyTopicsExclude), flow.IsClosingEntry),
+			slices.DeleteFunc(filterList(own, class, mm2.KeyTopicsExclude), mm2.IsClosingEntry),
 			literalPatterns(topicsOfConnector(own, class, d.TakenOver)),
-			[]string{flow.ClosingEntry(d.Topics.Flow.Source, literalPatterns(topicsOfConnector(own, class, d.Kept)))})
+			[]string{mm2.ClosingEntry(d.Topics.Flow.Source, literalPatterns(topicsOfConnector(own, class, d.Kept)))})
 		return finding.NamedValues{{Name: mm2.KeyTopicsExclude, Value: strings.Join(patterns, ", ")}}
 	}
 	if !f.HasSeveralConnectors() {

@@ -291,7 +291,7 @@ func (r *ReturnFlow) filterSettings() finding.NamedValues {
 		isExcluded := matcher(pattern)
 		names := slices.DeleteFunc(slices.Clone(r.Missing), func(topic string) bool { return !isExcluded(topic) })
 		switch {
-		case flow.IsClosingEntry(pattern) && filters != r.Flow: // it closes the earlier flow alone
+		case mm2.IsClosingEntry(pattern) && filters != r.Flow: // it closes the earlier flow alone
 		case len(names) == 0:
 			excluded = append(excluded, pattern)
 		case strings.ReplaceAll(pattern, `\.`, ".") != names[0]:

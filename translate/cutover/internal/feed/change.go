@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -64,10 +63,6 @@ func (c *Change) FindEarlierSource(model *flow.Model, id mm2.FlowID) string {
 	return ""
 }
 
-// connectStorageTopic matches the usual names of a Connect cluster's own topics. The workers on two clusters often use the same
-// ones, and those on the target would take replicated records for their own.
-var connectStorageTopic = lazy.MustCompile(`(connect|mirrormaker2).*[-_.](config|offset|status)(e?s)?$`)
-
 // FindTopics sets copies and successors. A flow that is at work already has chosen its topics, and gets only needed ones.
 func (c *Change) FindTopics(isNeeded func(topic string) bool) {
 	f, policy := c.Topics.Flow, c.Topics.Policy()
@@ -89,7 +84,7 @@ func (c *Change) FindTopics(isNeeded func(topic string) bool) {
 		}
 		switch isOnBoth := (isOfEarlier || policy.KeepsNames()) && sorted.Contains(c.SourceTopics, topic); {
 		case !isOnBoth || !isOpen(topic):
-		case connectStorageTopic.MatchString(topic):
+		case mm2.HasConnectStorageName(topic):
 			c.LeftOut = append(c.LeftOut, topic)
 		default:
 			c.Copies = append(c.Copies, topic)
@@ -146,7 +141,7 @@ func (c *Change) wasFed(topic string, start Start) bool {
 		return start.hasRecords() && c.Topics.Flow.SourceTopicFilterDecision(topic).Passes
 	}
 	decision := c.Earlier.SourceTopicFilterDecision(topic)
-	wasFoundBeforeClosing := flow.IsClosingEntry(decision.Pattern) && start.hasRecords()
+	wasFoundBeforeClosing := mm2.IsClosingEntry(decision.Pattern) && start.hasRecords()
 	return decision.Passes || decision.Excluded && (decision.Pattern == repair.LiteralPattern(topic) || wasFoundBeforeClosing)
 }
 
