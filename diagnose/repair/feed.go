@@ -30,6 +30,8 @@ type Feed struct {
 	Kept []string
 	// LeftOut are source topics that the target has under another name, and that the new flow must not bring again.
 	LeftOut []string
+	// AwaitsTopics is set if the new flow's source has none of its topics yet. Its connector gets no task until one is created.
+	AwaitsTopics bool
 	// Lost is the alias of a lost cluster among Listed, which are those under clusters in mm2.properties. It may be empty.
 	Lost   string
 	Listed []string

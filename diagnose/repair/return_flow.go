@@ -242,6 +242,9 @@ func (r *ReturnFlow) replicationStepsPerConnector() (steps []Step) {
 
 // taskChecks returns a check of each source connector that gets a topic.
 func (r *ReturnFlow) taskChecks() (steps []Step) {
+	if r.feed != nil && r.feed.AwaitsTopics {
+		return nil
+	}
 	if !r.Flow.HasSeveralConnectors() {
 		return []Step{tasksRunStep{}}
 	}

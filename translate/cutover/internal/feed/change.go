@@ -128,6 +128,7 @@ func (c *Change) AddTopics(starts Starts) error {
 		}
 	}
 	c.Topics.Missing = sorted.Set(topics) // the file may have them already, while MirrorMaker 2 has not started with it
+	c.AwaitsTopics = !slices.ContainsFunc(topics, func(topic string) bool { return sorted.Contains(c.SourceTopics, topic) })
 	if c.IsEarlierEnabled {
 		c.planEndOfEarlier(keepsNames)
 	}

@@ -1,9 +1,12 @@
 package obstacle
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -39,5 +42,21 @@ func TestFeed(t *testing.T) {
 		"an unproved start": {changeWith(startsLate(ofplan.LowerBound, 7)), outcome{twice + "!", "Up to 7 records may arrive twice, in orders"}},
 	} {
 		c.want.check(t, name, Feed(aToB(), c.change))
+	}
+}
+
+// With prefixed names, the standby is handed over before the producers have created their topics on the new source.
+func TestFeedAwaitsTasksOnlyIfItHasATopic(t *testing.T) {
+	for sourceTopic, wantsCheck := range map[string]bool{"c.orders": false, "orders": true} {
+		all := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{flowOf(t, "a->b"), flowOf(t, "b->a", "b->a.topics=none")}}).Flows
+		c := &feed.Change{Feed: repair.NewFeed(all[0], all[1], nil), SourceTopics: words(sourceTopic), Successors: words("orders")}
+		if err := c.AddTopics(nil); err != nil {
+			t.Fatal(err)
+		}
+		steps := c.Fix().Steps
+		hasCheck := slices.ContainsFunc(steps, func(s finding.FixStep) bool { return strings.Contains(s.Text, "keep running") })
+		if len(steps) == 0 || hasCheck != wantsCheck {
+			t.Errorf("with %s on the source, a check of the tasks in %d steps: %v, want %v", sourceTopic, len(steps), hasCheck, wantsCheck)
+		}
 	}
 }
