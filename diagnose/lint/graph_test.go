@@ -12,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
@@ -196,6 +197,20 @@ func TestTwoPathsAfterAChangeOfFeed(t *testing.T) {
 		at := slices.IndexFunc(found, func(f finding.Finding) bool { return f.Slug == "records-arrive-twice" })
 		if at < 0 || !strings.HasPrefix(found[at].Fixes[0].Text, want) {
 			t.Errorf("with %s, want the fix %q in %+v", lines, want, found)
+		}
+	}
+}
+
+func TestClosedFlowLeavesOnePath(t *testing.T) {
+	paths := dedicated(kept("old", "dr", ".*"), kept("old", "new", ".*"), kept("new", "dr", ".*")) + "old->new.topics.exclude = legacy\n"
+	for keptTopic, wantsFinding := range map[string]bool{"": false, "connect-configs": false, "legacy": false, "orders": true} {
+		entry := mm2.ClosingEntry("new", strings.Fields(keptTopic))
+		found := Run([]loader.File{{Name: "mm2.properties", Bytes: []byte(paths + "old->dr.topics.exclude = __.*, " + entry)}}, Options{})
+		isAboutPaths := func(f finding.Finding) bool {
+			return f.Slug == slugs.RecordsArriveTwice || f.Slug == slugs.IdentityFanIn
+		}
+		if got := slices.ContainsFunc(found, isAboutPaths); got != wantsFinding {
+			t.Errorf("with %s, a finding about two paths: %v, want %v", entry, got, wantsFinding)
 		}
 	}
 }

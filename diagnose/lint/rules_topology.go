@@ -8,6 +8,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -32,7 +34,9 @@ func findUnprefixedConflicts(all *fileSet) (found problems) {
 		}
 	}
 	for _, last := range slices.SortedFunc(maps.Keys(paths), comparePairs) {
-		found = append(found, paths[last])
+		if !paths[last].isHandedOver() {
+			found = append(found, paths[last])
+		}
 	}
 	isFanIn := func(a, b *flow) bool {
 		_, isOneStream := paths[flowPair{a, b}]
@@ -127,15 +131,27 @@ func (p twoPaths) lastFlows() flowPair {
 	return orderedPair(p.first[len(p.first)-1], p.second[len(p.second)-1])
 }
 
+// isHandedOver reports whether a change of feed has closed the shorter path to all topics that the longer one may replicate. A change
+// leaves the topics of the target's own workers to the earlier flow only because the target has them.
+func (p twoPaths) isHandedOver() bool {
+	filter := p.first[len(p.first)-1].topicFilter(conf.SourceConnector)
+	entry := lists.FindOrZero(mm2.SplitList(filter.exclude.Value), mm2.IsClosingEntry)
+	takesBothPaths := func(topic string) bool { return !mm2.HasConnectStorageName(topic) && p.mayPassSecond(topic) }
+	return entry != "" && !slices.ContainsFunc(mm2.KeptTopics(entry), takesBothPaths)
+}
+
+func (p twoPaths) mayPassSecond(topic string) bool {
+	return !slices.ContainsFunc(p.second, func(f *flow) bool {
+		filter := f.topicFilter(conf.SourceConnector)
+		return filter.err != nil || filter.Filter != nil && isRejected(filter.Filter, topic)
+	})
+}
+
 // handedOverTopics returns the names that the last flow of the shorter path excludes, and that the longer path replicates.
 func (p twoPaths) handedOverTopics() (names []string) {
 	for _, pattern := range alternativesOf(p.first[len(p.first)-1].topicFilter(conf.SourceConnector).exclude.Value) {
 		name := strings.ReplaceAll(pattern, `\`, "")
-		rejects := func(f *flow) bool {
-			filter := f.topicFilter(conf.SourceConnector)
-			return filter.err != nil || filter.Filter != nil && isRejected(filter.Filter, name)
-		}
-		if literalName.MatchString(pattern) && !slices.ContainsFunc(p.second, rejects) {
+		if literalName.MatchString(pattern) && p.mayPassSecond(name) {
 			names = append(names, name)
 		}
 	}

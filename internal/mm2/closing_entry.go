@@ -26,6 +26,12 @@ func IsClosingEntryFor(entry, nextFeeder string) bool {
 	return strings.HasPrefix(entry, closingEntryStart+regexp.QuoteMeta(nextFeeder)+"$")
 }
 
+// KeptTopics returns the topics that a closing entry leaves to its flow.
+func KeptTopics(closingEntry string) []string {
+	list := strings.TrimSuffix(strings.TrimPrefix(closingEntry, closingEntryStart), "$).*")
+	return strings.Split(strings.ReplaceAll(list, `\`, ""), "$|")[1:]
+}
+
 var connectStorageTopic = lazy.MustCompile(`(connect|mirrormaker2).*[-_.](config|offset|status)(e?s)?$`)
 
 // HasConnectStorageName reports whether a topic has one of the usual names of a Connect cluster's own topics. The workers on two
