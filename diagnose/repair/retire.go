@@ -43,7 +43,9 @@ func (r Retirement) Fix() finding.Fix {
 		Program: shell.Run(r.RecordCommand),
 		Undo:    "none needed: the record counts only while no flow has that cluster",
 	}
-	return finding.Fix{Mode: DeploymentMode(first), Steps: RenderStepsOfMove(first, append(steps, record)...)}
+	renewal := fmt.Sprintf("Take the flows of %q out of all files that mm2doctor reads, and restart watch and follow. Then run "+
+		"cutover status for the new failover command.", r.Cluster)
+	return finding.Fix{Mode: DeploymentMode(first), Steps: RenderStepsOfMove(first, append(steps, record)...), Reminders: []string{renewal}}
 }
 
 func (r Retirement) forgetClusterStep() Step {
