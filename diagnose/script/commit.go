@@ -19,12 +19,7 @@ func DiffPath(path string) string { return strings.TrimSuffix(path, ".sh") + ".d
 const diffHeader = "# " + signature + " Apply it in the directory in which mm2doctor ran, with " + applyTool + " or patch -p1.\n"
 
 func isForeignDiff(path string) bool {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() {
-		return err == nil
-	}
-	stored, _ := os.ReadFile(path) // a failed read lacks the header
-	return !strings.HasPrefix(string(stored), diffHeader)
+	return isOccupied(path, func(stored string) bool { return strings.HasPrefix(stored, diffHeader) })
 }
 
 // placeConnectors chooses the paths of the new connectors' files: NAME.json, or NAME-2.json and so on. A file with other
@@ -43,12 +38,17 @@ func placeConnectors(dir string, commit *finding.Commit) {
 }
 
 func hasOtherContent(path, content string) bool {
+	return isOccupied(path, func(stored string) bool { return stored == content })
+}
+
+// isOccupied reports whether something exists at path that must not be replaced.
+func isOccupied(path string, isReplaceable func(stored string) bool) bool {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
 		return err == nil
 	}
-	stored, _ := os.ReadFile(path) // one that cannot be read is not reused
-	return string(stored) != content
+	stored, _ := os.ReadFile(path) // one that cannot be read is not replaced
+	return !isReplaceable(string(stored))
 }
 
 // writeCommit writes the files to commit beside the script at path, and removes the diff of a script that it replaces.
