@@ -270,9 +270,13 @@ func (d connect) stopAndAwait(connector string, isDone condition) shell.Statemen
 	if !d.stopsByDeleting() {
 		return chain(d.send("-X PUT", connector, "/stop"), await(isDone, connectLimit))
 	}
-	wait := await(d.isStopped(connector), connectLimit)
+	return d.deleteAndAwait(connector, d.isStopped(connector))
+}
+
+// deleteAndAwait first saves the connector's configuration, from which it can be created again.
+func (d connect) deleteAndAwait(connector string, isDone condition) shell.Statement {
 	save := saveOutput(d.curl("", connector, "/config"), backupFile(d.Flow, connector))
-	return chain(shell.DoneIf(d.isStopped(connector)), save, d.send("-X DELETE", connector, ""), wait)
+	return chain(shell.DoneIf(isDone), save, d.send("-X DELETE", connector, ""), await(isDone, connectLimit))
 }
 
 func (d connect) stopped(connectors []string) []condition {
@@ -312,7 +316,8 @@ func (d connect) isStopped(connector string) condition {
 	case tristate.Yes:
 		return condition{Goal: name + " is stopped", Test: hasNoTasks, Found: states, Failure: name + " is not stopped"}
 	}
-	return condition{Goal: name + " is stopped", Test: "{ " + d.isDeleted(connector).Test + " || " + hasNoTasks + "; }", Found: states, Failure: name + " is not stopped"}
+	isGoneOrIdle := "{ " + d.isDeleted(connector).Test + " || " + hasNoTasks + "; }"
+	return condition{Goal: name + " is stopped", Test: isGoneOrIdle, Found: states, Failure: name + " is not stopped"}
 }
 
 func (d connect) start(connectors []string) action {

@@ -97,13 +97,12 @@ func (s deleteConnectorStep) effects(m *flowModel) []gate.Effect {
 	return OnConnectors(gate.Delete, m.Flow, string(s))
 }
 
-// remove saves the connector's configuration for the undo.
 func (d connect) remove(class string) finding.FixStep {
-	name, backup, isGone := d.ConnectorName(class), backupFile(d.Flow, class), d.isDeleted(class)
+	name, backup := d.ConnectorName(class), backupFile(d.Flow, class)
 	return finding.FixStep{
 		Text:        "delete the connector " + name,
 		File:        fileOf(d.Flow, class),
-		Program:     chain(shell.DoneIf(isGone), saveOutput(d.curl("", class, "/config"), backup), d.send("-X DELETE", class, ""), await(isGone, connectLimit)),
+		Program:     d.deleteAndAwait(class, d.isDeleted(class)),
 		Undo:        "recreate it from " + backup,
 		UndoProgram: d.send(SendJSONOptions("PUT", "@"+backup), class, "/config"),
 	}
