@@ -1,10 +1,9 @@
 package commit
 
 import (
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
@@ -45,20 +44,16 @@ func newFileSet(files []File) *fileSet {
 
 // find returns the definitions of a connector or resource.
 func (s *fileSet) find(wanted finding.Deployed) []definition {
-	named := s.where(func(d definition) bool { return d.Deployed == wanted })
+	named := lists.Filter(s.definitions, func(d definition) bool { return d.Deployed == wanted })
 	if len(named) > 0 || wanted.IsResource() {
 		return named
 	}
 	// The body of PUT /connectors/NAME/config has no name, and so only its flow and class can identify it.
-	ofClass := s.where(func(d definition) bool { return d.Flow == wanted.Flow && d.Class == wanted.Class })
+	ofClass := lists.Filter(s.definitions, func(d definition) bool { return d.Flow == wanted.Flow && d.Class == wanted.Class })
 	if len(ofClass) == 1 && ofClass[0].Name == "" {
 		return ofClass
 	}
 	return nil
-}
-
-func (s *fileSet) where(matches func(definition) bool) []definition {
-	return slices.DeleteFunc(slices.Clone(s.definitions), func(d definition) bool { return !matches(d) })
 }
 
 // edit makes a change in the files, and returns the part that it could not make.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
@@ -20,12 +21,12 @@ func deletes(step finding.FixStep, connector finding.Deployed) bool {
 
 // removals returns the connectors in the files that the steps delete.
 func (s *fileSet) removals(steps []finding.FixStep) (removed []finding.RemovedConnector) {
-	deleted := s.where(func(d definition) bool {
+	deleted := lists.Filter(s.definitions, func(d definition) bool {
 		return slices.ContainsFunc(steps, func(step finding.FixStep) bool { return deletes(step, d.Deployed) })
 	})
 	for _, d := range deleted {
-		inSameFile := slices.DeleteFunc(slices.Clone(deleted), func(other definition) bool { return other.file != d.file })
-		isFileNeeded := !d.file.hasOnlyConnectors(len(inSameFile))
+		inSameFile := lists.Count(deleted, func(other definition) bool { return other.file == d.file })
+		isFileNeeded := !d.file.hasOnlyConnectors(inSameFile)
 		removed = append(removed, finding.RemovedConnector{Connector: cmp.Or(d.Name, d.Class), File: d.file.Name, IsFileNeeded: isFileNeeded})
 	}
 	return removed

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 )
 
 // closingTasks returns the optional tasks that conclude a migration, in which groups have left one cluster (the source)
@@ -126,8 +127,8 @@ func (m migration) topicsInUse() []string {
 
 // topicsInNoMove returns those of the source's topics that the flow replicates, and whose producers no move has taken along.
 func (m migration) topicsInNoMove(topics []string) []string {
-	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
-		return m.forward == nil || !m.forward.IsReplicatedTopic(topic) || m.history.ProducersOf(topic).Cluster == m.to
+	return lists.Filter(topics, func(topic string) bool {
+		return m.forward != nil && m.forward.IsReplicatedTopic(topic) && m.history.ProducersOf(topic).Cluster != m.to
 	})
 }
 

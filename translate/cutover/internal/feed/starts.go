@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/lists"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/nameset"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/internal/ofplan"
 )
@@ -29,9 +30,6 @@ func (starts Starts) WithQuality(quality ofplan.EndQuality, topics []string) []s
 }
 
 // MaxDuplicates adds up those of the topics.
-func (starts Starts) MaxDuplicates(topics []string) (records int64) {
-	for _, topic := range topics {
-		records += starts[topic].MaxDuplicates
-	}
-	return records
+func (starts Starts) MaxDuplicates(topics []string) int64 {
+	return lists.Sum(topics, func(topic string) int64 { return starts[topic].MaxDuplicates })
 }
