@@ -69,11 +69,7 @@ func protectionOf(groups []history.GroupStatus, rows []answer.Row, standbys []mm
 // addProtection leaves out a cluster that cannot be read, for which a task has the failover, and one with a flow to a standby that
 // --flow has kept from being diagnosed.
 func (d *deployment) addProtection(status *cutover.Status) {
-	var standbys []mm2.FlowID
-	for _, f := range nameset.Filter(d.survey.Flows, leadsToStandby) {
-		standbys = append(standbys, mm2.FlowID{Source: f.Source, Target: f.Target})
-	}
-	for _, p := range protectionOf(status.Groups, answer.Of(d.survey.Report).Rows, standbys) {
+	for _, p := range protectionOf(status.Groups, answer.Of(d.survey.Report).Rows, cutover.Standbys(d.survey.Model)) {
 		isUnjudged := func(id mm2.FlowID) bool {
 			return id.Source == p.Cluster && !d.survey.Has(id) && !slices.Contains(d.unread, id.Target)
 		}

@@ -46,7 +46,7 @@ func (d *deployment) addRetirement(status *cutover.Status) {
 		}
 		t.Command = d.situation.CompareCommand("--flow", mm2.FlowID{Source: t.From, Target: t.To}.FlagValue())
 		hasCluster := func(f *flow.Flow) bool { return f.Source == t.From || f.Target == t.From }
-		flows := nameset.Filter(d.survey.Flows, hasCluster)
+		flows := nameset.Filter(d.survey.Model.Flows, hasCluster)
 		areAllRead := len(flows) > 0 && len(flows) == len(nameset.Filter(d.model.Flows, hasCluster))
 		if hasWorkLeft || !areAllRead || slices.ContainsFunc(flows, func(f *flow.Flow) bool { return d.hasWork(f, t) }) {
 			continue
@@ -68,7 +68,7 @@ func (d *deployment) addRetirement(status *cutover.Status) {
 // readersOfReplicas returns the groups that read a cluster's replicas on their new home, which their standby gets by that cluster's own
 // flow. A diagnosis needs that flow to judge those that are behind.
 func (d *deployment) readersOfReplicas(alias string) (readers, behind []string) {
-	for _, f := range d.survey.Flows {
+	for _, f := range d.survey.Model.Flows {
 		for i := range d.survey.Report.Partitions {
 			result := &d.survey.Report.Partitions[i]
 			if result.Flow != f.Name() || result.Partition < 0 {

@@ -15,7 +15,7 @@ import (
 // Survey is a diagnosis of all enabled flows that a session has selected.
 type Survey struct {
 	Report *finding.Report // empty if no flow could be read
-	Flows  []*flow.Flow    // those of Report
+	Model  *flow.Model     // the flows of Report
 }
 
 // Survey leaves out the flows of clusters that are known not to answer, since waiting for them again would add nothing.
@@ -32,16 +32,16 @@ func (r *Reader) Survey(ctx context.Context, unread []string) (*Survey, error) {
 		fork.ForgetCluster(alias)
 	}
 	if len(fork.Request.Flows) == 0 {
-		return &Survey{Report: &finding.Report{}}, nil
+		return &Survey{Report: &finding.Report{}, Model: flow.NewModel(&snapshot.Snapshot{})}, nil
 	}
 	result, err := diagnose.Run(ctx, fork, r.diagnosing)
 	if err != nil {
 		return nil, err
 	}
-	return &Survey{Report: result.Report, Flows: flow.NewModel(result.Snapshot).Flows}, nil
+	return &Survey{Report: result.Report, Model: flow.NewModel(result.Snapshot)}, nil
 }
 
 // Has reports whether a flow was diagnosed.
 func (s *Survey) Has(id mm2.FlowID) bool {
-	return slices.ContainsFunc(s.Flows, func(f *flow.Flow) bool { return f.Name() == id.String() })
+	return slices.ContainsFunc(s.Model.Flows, func(f *flow.Flow) bool { return f.Name() == id.String() })
 }
