@@ -47,8 +47,8 @@ func (o *Options) AddConfiguredStateFile() {
 	}
 }
 
-// AddKnownStateFile takes the state file that the command has read for its plans as evidence for the diagnosis too. A pipe
-// cannot be read again, and is left out.
+// AddKnownStateFile takes the state file that the command has read for its plans as evidence for the diagnosis too. It does not
+// take a pipe, which cannot be read again.
 func (o *Options) AddKnownStateFile() {
 	if operations.IsStateFile(o.KnownStateFile) {
 		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: o.KnownStateFile, Role: operations.ConfiguredState})

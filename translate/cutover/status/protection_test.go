@@ -28,7 +28,11 @@ func TestProtectionOf(t *testing.T) {
 		want   string
 	}{
 		"the standby that protects most": {
-			rows: []answer.Row{resumes("old->dr", "old", "a"), row("old->dr", "old", answer.HasStopped, answer.Broken, "b"), resumes("old->new", "old", "a", "b")},
+			rows: []answer.Row{
+				resumes("old->dr", "old", "a"),
+				row("old->dr", "old", answer.HasStopped, answer.Broken, "b"),
+				resumes("old->new", "old", "a", "b"),
+			},
 			want: "old by new [a b] []",
 		},
 		"the one on which other groups run": {
@@ -41,7 +45,10 @@ func TestProtectionOf(t *testing.T) {
 			want: "old by new [a] []",
 		},
 		"duplicates are no risk": {
-			rows: []answer.Row{row("new->dr", "new", answer.HasExcessDuplicates, answer.Degraded, "a"), row("new->dr", "new", answer.IsWaiting, answer.Pending, "b")},
+			rows: []answer.Row{
+				row("new->dr", "new", answer.HasExcessDuplicates, answer.Degraded, "a"),
+				row("new->dr", "new", answer.IsWaiting, answer.Pending, "b"),
+			},
 			want: "new by dr [a] [b]",
 		},
 		"a group that no flow judges": {
