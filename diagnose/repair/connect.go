@@ -336,11 +336,15 @@ func (d connect) start(connectors []string) action {
 }
 
 func (d connect) startCommand(connector string) shell.Statement {
-	start := d.send("-X PUT", connector, "/resume")
 	if d.stopsByDeleting() {
-		start = d.send(SendJSONOptions("PUT", "@"+backupFile(d.Flow, connector)), connector, "/config")
+		return d.recreateCommand(connector)
 	}
-	return chain(start, d.awaitRunning(connector))
+	return chain(d.send("-X PUT", connector, "/resume"), d.awaitRunning(connector))
+}
+
+// recreateCommand takes back deleteAndAwait.
+func (d connect) recreateCommand(connector string) shell.Statement {
+	return chain(d.send(SendJSONOptions("PUT", "@"+backupFile(d.Flow, connector)), connector, "/config"), d.awaitRunning(connector))
 }
 
 func (d connect) resume(connector string) action {

@@ -104,6 +104,6 @@ func (d connect) remove(class string) finding.FixStep {
 		File:        fileOf(d.Flow, class),
 		Program:     d.deleteAndAwait(class, d.isDeleted(class)),
 		Undo:        "recreate it from " + backup,
-		UndoProgram: d.send(SendJSONOptions("PUT", "@"+backup), class, "/config"),
+		UndoProgram: d.recreateCommand(class),
 	}
 }
