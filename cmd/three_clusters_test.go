@@ -179,6 +179,27 @@ func TestRetiredClusterIsNotMissed(t *testing.T) {
 	e.expect(0, `^DONE +1 group: 1 moved; "old" is retired.*No flow is left`, e.cutover("status")...)
 }
 
+// Two clusters are merged into new. Once one is retired, status reads all pairs, of which the first has no move.
+func TestTheSecondRetirementNamesItsOwnWave(t *testing.T) {
+	e := newFanOut(t, "old->dr.enabled=false\n")
+	e.expect(0, "", e.cutover("run", "first", "--accept", "unknown-replication,resumed", "--yes", "--quiet-period", "40ms")...)
+
+	other := fakekafka.Start(t, kfake.ClusterID("other"))
+	e.clients["other"] = fakekafka.Client(t, other.ListenAddrs(), kgo.MetadataMinAge(10*time.Millisecond))
+	e.admins["other"] = kadm.NewClient(e.clients["other"])
+	e.markAsRun("other", "new")
+	e.write("other", "logs", "other", 0, 0)
+	e.write("new", "logs", "other", 0, 0)
+	fakekafka.Commit(t, e.admins["other"], "search", fakekafka.Offset("logs", 0, 0))
+	common := identityPolicy + "emit.heartbeats.enabled=false\n"
+	e.configure(common + "clusters=new,other\nother->new.enabled=true\ntopics=logs\nother.bootstrap.servers=" + other.ListenAddrs()[0] + "\n")
+	e.expect(0, "", e.cutover("run", "second", "--flow", "other:new", "--accept", "unknown-replication,resumed", "--yes", "--quiet-period", "40ms")...)
+	e.expect(0, `"other" is recorded as retired`, e.cutover("run", "second", "--accept", "retired")...)
+
+	e.configure(common + "clusters=dr,new,old\nnew->dr.enabled=true\nold->new.enabled=true\n")
+	e.expect(0, `cutover run first [^\n]*--accept retired`, e.cutover("status", "-o", "json")...)
+}
+
 func TestANewFeedWithPrefixedNames(t *testing.T) {
 	e := newThreeClusters(t)
 	e.write("new", "old.orders", "old", 0, 300)

@@ -23,6 +23,7 @@ type deployment struct {
 	listed    []string             // the aliases under clusters in mm2.properties
 	unread    []string             // the clusters that did not answer
 	survey    *read.Survey
+	store     history.Store
 
 	stateFile             string // the one for the next failover, or ""
 	savedFlows            statefile.Flows
@@ -35,9 +36,9 @@ func addDeployment(ctx context.Context, q request.Request, pairs *pairStatus) er
 	d := &deployment{situation: pairs.situation, model: q.Session.ConfiguredModel(), listed: q.Session.ListedClusters(), unread: pairs.unread}
 	in := read.New(&q)
 	d.stateFile, d.savedFlows = in.KeptState(d.situation)
-	d.isStateFileConfigured = q.KeptStateFile != ""
+	d.store, d.isStateFileConfigured = q.Store, q.KeptStateFile != ""
 	d.addUnfinishedFeedChanges(status)
-	d.askIfRetired(status, q.Store)
+	d.askIfRetired(status)
 
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()

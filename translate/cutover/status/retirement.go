@@ -56,7 +56,7 @@ func (d *deployment) addRetirement(status *cutover.Status) {
 			Flows:         flows,
 			Listed:        d.listed,
 			HasOtherFlows: len(d.model.Flows) > len(flows),
-			RecordCommand: d.recordCommand(),
+			RecordCommand: d.recordCommand(t.From, t.To),
 		}.Fix()
 		if len(readers) > 0 && d.stateFile == "" {
 			t.Fix.Reminders = append(t.Fix.Reminders, fmt.Sprintf("Keep a state file with mm2doctor watch --state-out. Without one, a failover "+
@@ -100,20 +100,22 @@ func (d *deployment) hasWork(f *flow.Flow, switchOff *cutover.Task) bool {
 	return mayLackRecords || hasError || slices.ContainsFunc(switchOff.Topics, f.IsReplicatedTopic)
 }
 
-func (d *deployment) recordCommand() string {
-	written := d.situation.History.Written
+// recordCommand names the last wave between the cluster to retire and the one that its groups have moved to.
+func (d *deployment) recordCommand(left, home string) string {
+	written := history.New(d.store, d.situation.Waves, mm2.FlowID{Source: left, Target: home}).Written
 	return d.situation.RunCommand(written[len(written)-1].Wave, "--accept", cutover.AcceptRetired)
 }
 
 // askIfRetired is for a cluster that a planned move has left, and that the operator has then removed from the input by hand.
-func (d *deployment) askIfRetired(status *cutover.Status, store history.Store) {
+func (d *deployment) askIfRetired(status *cutover.Status) {
 	written := d.situation.History.Written
 	if len(written) == 0 || written[len(written)-1].IsFailover() {
 		return
 	}
 	last := written[len(written)-1]
-	left, err := store.LeftCluster(last.Wave, d.situation.Waves)
+	left, err := d.store.LeftCluster(last.Wave, d.situation.Waves)
 	if err == nil && slices.Contains(d.unread, left) && !slices.Contains(d.model.ClusterAliases(), left) {
-		addRequiredTasks(status, []cutover.Task{{Kind: history.TaskRecordRetirement, From: left, To: last.To.Alias, Command: d.recordCommand()}})
+		task := cutover.Task{Kind: history.TaskRecordRetirement, From: left, To: last.To.Alias, Command: d.recordCommand(left, last.To.Alias)}
+		addRequiredTasks(status, []cutover.Task{task})
 	}
 }
