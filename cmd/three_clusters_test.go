@@ -177,6 +177,8 @@ func TestRetiredClusterIsNotMissed(t *testing.T) {
 	e.check(err)
 	e.check(os.WriteFile(e.config, append(text, "old->new.enabled=false\n"...), 0o600))
 	e.expect(0, `^DONE +1 group: 1 moved; "old" is retired.*No flow is left`, e.cutover("status")...)
+	e.expect(2, `^mm2doctor: "old" is retired, and no flow is left`, "diagnose", filepath.Join(e.dir, "history"))
+	e.expect(2, `^mm2doctor: "old" is retired, so old->new has ended`, "diagnose", "--flow", "old:new", filepath.Join(e.dir, "history"))
 }
 
 // Two clusters are merged into new. Once one is retired, status reads all pairs, of which the first has no move.

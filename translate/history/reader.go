@@ -53,7 +53,7 @@ func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 		note = fmt.Sprintf("the history in %q stays as it was last read: %v", r.Store.Dir, err)
 	case err != nil:
 		note = fmt.Sprintf("the history in %q is not used: %v", r.Store.Dir, err)
-	case !isUsed && r.IsArgument && HasAnyWritten(r.waves) && !leadsToSourceOf(r.waves, snap):
+	case !isUsed && r.IsArgument && len(snap.Flows) > 0 && HasAnyWritten(r.waves) && !leadsToSourceOf(r.waves, snap):
 		note = fmt.Sprintf("no wave in %q has moved a group between these clusters", r.Store.Dir)
 	}
 	if note != "" && r.lastNote == "" {

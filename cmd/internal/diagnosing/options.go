@@ -155,7 +155,7 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 		ConfirmAfter:     o.ConfirmAfter,
 		Probe:            o.Probe,
 		WaitTimeout:      o.Wait,
-		ValidateSnapshot: o.checkNamesExist,
+		ValidateSnapshot: o.validateSnapshot,
 		Now:              o.Now,
 		Sleep:            o.Sleep,
 	}

@@ -18,6 +18,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
+// validateSnapshot returns a usage error if the command asks about something that does not exist.
+func (o *Options) validateSnapshot(s *snapshot.Snapshot) error {
+	return cmp.Or(o.checkNotRetired(s), o.checkNamesExist(s))
+}
+
 // checkNamesExist returns a usage error for a literal --group or --topic that exists on neither cluster: that is a typo, not a replication
 // problem. Names that ACLs may hide, or that exist only on the target, are left to finding MM2D-217.
 func (o *Options) checkNamesExist(s *snapshot.Snapshot) error {
