@@ -126,6 +126,16 @@ func TestCleanRestartKeepsItsName(t *testing.T) {
 	}
 }
 
+// Sync is off by default, and a move sets the offsets itself. A second snapshot would only delay it.
+func TestMoveDoesNotConfirmThatSyncIsOff(t *testing.T) {
+	for isForMove, want := range map[bool]int{false: 1, true: 0} {
+		r, rechecks := Run(flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-301/bundle.json"), Options{IsForMove: isForMove})
+		if severity := severityOfCode(r, codes.GroupOffsetSyncDisabled); severity != finding.Error || len(rechecks) != want {
+			t.Errorf("for a move %t: %s, with the rechecks %+v", isForMove, severity, rechecks)
+		}
+	}
+}
+
 func TestNoWaitIsAdvisedWhileSyncIsOff(t *testing.T) {
 	r, _ := Run(livedIn(t, "new-group-with-sync-off"), Options{})
 	if g := outcomeOfGroup(t, r, "log-shipper"); g.Code != codes.GroupOffsetSyncDisabled || g.Outcome != finding.OutcomeNoOffset {

@@ -24,7 +24,7 @@ import (
 // For returns the requests that follow from a report. If waits is set, they include those that take a while or read further groups.
 func For(d *causes.Diagnosis, r *finding.Report, waits bool) []flow.RecheckRequest {
 	model := d.Model
-	requests := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), rechecksForProducers(model),
+	requests := slices.Concat(errorRechecks(model, r), activity.RechecksForLateHeartbeats(model), rechecksForProducers(model),
 		progressRechecks(model, r), arrivalRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r),
 		sourceConnectorRechecks(model))
 	if !waits {
@@ -46,9 +46,10 @@ func leftoverMemberRechecks(model *flow.Model) []flow.RecheckRequest {
 }
 
 // errorRechecks requests a snapshot that confirms an error on the clusters.
-func errorRechecks(r *finding.Report) []flow.RecheckRequest {
+func errorRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
 	mayBeTransient := func(f finding.Finding) bool {
-		return f.Severity == finding.Error && f.Code >= 100 && f.Code != codes.GroupNotOnSource
+		isMendedByMove := f.Code == codes.GroupOffsetSyncDisabled && standing.ScopeOf(model).IsForMove // it sets the offsets itself
+		return f.Severity == finding.Error && f.Code >= 100 && f.Code != codes.GroupNotOnSource && !isMendedByMove
 	}
 	if !slices.ContainsFunc(r.Findings, mayBeTransient) {
 		return nil
