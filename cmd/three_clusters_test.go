@@ -217,6 +217,19 @@ func TestANewFeedWithPrefixedNames(t *testing.T) {
 		append(check, e.declare("purpose:\n  old->dr: records\n"))...)
 }
 
+// With prefixed names, orders is created on new only shortly before the move.
+func TestANewFeedSoonFindsTheTopicsThatItAwaits(t *testing.T) {
+	e := newThreeClusters(t)
+	e.write("old", "orders", "old", 0, 30)
+	e.write("new", "old.orders", "old", 0, 30)
+	e.write("dr", "old.orders", "old", 0, 30)
+	check, flows := e.cutover("check", "--flow", "new:dr", "-v"), "old->new.enabled=true\nold->dr.enabled=true\n"
+	e.configure(flows)
+	e.expect(1, `new->dr.refresh.topics.interval.seconds = 30\s+new->dr.refresh.groups.interval.seconds = 30\n`, check...)
+	e.configure(flows + "old->dr.refresh.topics.interval.seconds=10\n")
+	e.expect(1, `new->dr.refresh.topics.interval.seconds = 10\s+new->dr.refresh.groups.interval.seconds = 30\n`, check...)
+}
+
 func TestAFeedThatHasBeenChangedIsCheckedLikeAnyFlow(t *testing.T) {
 	e := newThreeClusters(t)
 	e.write("new", "old.orders", "old", 0, 30)

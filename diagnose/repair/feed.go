@@ -3,7 +3,9 @@ package repair
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -115,6 +117,9 @@ func (d *Feed) Fix() finding.Fix {
 	if len(d.Kept) > 0 && !d.EndsEarlier {
 		text += fmt.Sprintf(". Topics that are created on %q from now on reach %q only through %q", d.Earlier.Source, r.Flow.Target, r.Flow.Source)
 	}
+	if len(d.quickRefresh(flow.SourceConnectorClass)) > 0 {
+		text += fmt.Sprintf(". It looks for topics every %d s, since they are yet to be created on %q", feedRefreshSeconds, r.Flow.Source)
+	}
 	fix := r.render(text+". Keep the order of the steps.", steps)
 	if d.EndsEarlier && d.Earlier.RunsOnConnect() {
 		fix.Reminders = append(fix.Reminders, fmt.Sprintf("Remove %s, also from whatever deploys it. If it ran again, %q would get "+
@@ -163,7 +168,24 @@ func UnlistClusterStep(file string, listed []string, lost string) ManualStep {
 var keptByFeed = []string{
 	mm2.KeyEmitCheckpointsEnabled, mm2.KeyEmitCheckpointsInterval, mm2.KeySyncGroupOffsetsInterval, mm2.KeyGroups,
 	mm2.KeyGroupsExclude, mm2.KeyTasksMax, "consumer." + mm2.KeyIsolation, "source.consumer." + mm2.KeyIsolation, "offset.lag.max",
-	"refresh.topics.interval.seconds", "refresh.groups.interval.seconds", "heartbeats.topic.replication.factor",
+	mm2.KeyRefreshTopics, mm2.KeyRefreshGroups, "heartbeats.topic.replication.factor",
+}
+
+const feedRefreshSeconds = 30
+
+// quickRefresh returns the setting by which a connector of a new flow soon finds the topics or groups that it awaits. By default it
+// looks every ten minutes, and the groups would have no standby for that long after their move.
+func (d *Feed) quickRefresh(class string) finding.NamedValues {
+	key := mm2.KeyRefreshTopics
+	if class == flow.CheckpointConnectorClass {
+		key = mm2.KeyRefreshGroups
+	}
+	seconds, err := strconv.Atoi(strings.TrimSpace(d.Topics.template().Setting(class, key).OrZero().Value))
+	isQuickEnough := err == nil && seconds > 0 && seconds <= feedRefreshSeconds
+	if !d.AwaitsTopics || isEnabled(d.Topics.Flow) || d.Earlier == nil || d.Topics.Flow.Mode == mm2.ModeMSKConnect || isQuickEnough {
+		return nil
+	}
+	return finding.NamedValues{{Name: key, Value: strconv.Itoa(feedRefreshSeconds)}}
 }
 
 // settings returns what mm2.properties sets for the earlier flow, and not for the new one. On Connect, the command that creates
@@ -173,7 +195,11 @@ func (d *Feed) settings() (values finding.NamedValues) {
 	if d.Earlier == nil || f.RunsOnConnect() {
 		return nil
 	}
+	quick := slices.Concat(d.quickRefresh(flow.SourceConnectorClass), d.quickRefresh(flow.CheckpointConnectorClass))
 	for _, key := range slices.Concat(conf.InheritedByReturnFlow, conf.OffInReturnFlow, keptByFeed) {
+		if slices.ContainsFunc(quick, func(v snapshot.NameValue) bool { return v.Name == key }) {
+			continue
+		}
 		for _, connector := range flow.SourceAndCheckpointConnectors {
 			earlier, isKnown := d.Earlier.Setting(connector, key).Value()
 			if isKnown && !earlier.Default && !earlier.Hidden && earlier.Value != f.Setting(connector, key).OrZero().Value {
@@ -182,7 +208,7 @@ func (d *Feed) settings() (values finding.NamedValues) {
 			}
 		}
 	}
-	return append(values, d.Topics.inheritedSizeLimits()...)
+	return slices.Concat(values, quick, d.Topics.inheritedSizeLimits())
 }
 
 // clientSettingsProgram is the start of a jq program. It matches the settings with which a connector reaches its source.
@@ -205,6 +231,7 @@ func readBoth(first, second string) string {
 func (d *Feed) connectorCopy(class string, own map[string]any) newConnector {
 	f := d.Topics.Flow
 	own["name"], own[mm2.KeySourceAlias] = f.ConnectorName(class), f.Source
+	maps.Copy(own, settingsMap(d.quickRefresh(class)))
 	if own[mm2.KeyTopicsExclude] == nil && d.closesEarlier() {
 		own[mm2.KeyTopicsExclude] = d.exclusionOfCopy()
 	}
@@ -256,6 +283,11 @@ func (d *Feed) resourceCopy() (read, program string) {
 		`with_entries(select((isOfSource or .key == "topics") | not))))] | `
 	if d.closesEarlier() {
 		program += `.mirrors[0].topicsExcludePattern = ` + quote(d.exclusionOfCopy()) + ` | `
+	}
+	for _, class := range flow.SourceAndCheckpointConnectors {
+		if quick := d.quickRefresh(class); len(quick) > 0 {
+			program += fmt.Sprintf(`(.mirrors[0].%s | objects | .config) += %s | `, flow.StrimziConnectorField(class), quote(settingsMap(quick)))
+		}
 	}
 	if HasV1Layout(f) {
 		return read, program + `.mirrors[0].source = $source | .target += ` + quote(workerFields(name)) + `)`
