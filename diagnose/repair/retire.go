@@ -100,7 +100,7 @@ func (s deleteConnectorStep) effects(m *flowModel) []gate.Effect {
 func (d connect) remove(class string) finding.FixStep {
 	name, backup := d.ConnectorName(class), backupFile(d.Flow, class)
 	return finding.FixStep{
-		Text:        "delete the connector " + name,
+		Text:        "delete the connector " + name + ", after saving it to " + backup + ", which may hold secrets",
 		File:        fileOf(d.Flow, class),
 		Program:     d.deleteAndAwait(class, d.isDeleted(class)),
 		Undo:        "recreate it from " + backup,
