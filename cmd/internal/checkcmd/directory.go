@@ -60,7 +60,7 @@ func isPlainText(path string) bool { return strings.EqualFold(filepath.Ext(path)
 func readFoundFile(path string, warnings io.Writer) ([]loader.File, error) {
 	stored, err := limit.Configuration.ReadFile(path)
 	if _, isTooLarge := errors.AsType[*limit.Error](err); isTooLarge {
-		if isPlainText(path) && !output.FileHasFormat(path, loader.IsBareConfiguration) {
+		if output.FileHasFormat(path, loader.IsBinary) || isPlainText(path) && !output.FileHasFormat(path, loader.IsBareConfiguration) {
 			return nil, nil
 		}
 		return readLargeFile(path, warnings)
@@ -70,6 +70,9 @@ func readFoundFile(path string, warnings io.Writer) ([]loader.File, error) {
 	}
 	file := loader.NewFile(path, stored)
 	b := file.Bytes
+	if loader.IsBinary(b) || !isNamedLikeMM2(path) && !loader.HasTrace(path, b) {
+		return nil, nil
+	}
 	if isPlainText(path) && !loader.IsBareConfiguration(b) {
 		return nil, nil
 	}
