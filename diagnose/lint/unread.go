@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"path/filepath"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -21,6 +22,10 @@ func (p unread) describe() draft {
 		fix = "Check what is deployed from it instead: the connector's JSON, the Strimzi resource or the mm2.properties."
 	case loader.UnparsableTemplate:
 		cause, fix = "The template has a MirrorMaker 2 configuration, but is no valid JSON, YAML or Terraform before it is rendered.", render
+	case loader.UnrenderedChart:
+		cause = "This Helm chart has a MirrorMaker 2 configuration, which is complete only after it is rendered."
+		fix = fmt.Sprintf("Check its rendered form, with the values that you deploy: `helm template %s | mm2doctor check -`",
+			finding.ShellQuote(filepath.Dir(p.At.File)))
 	case loader.TemplatedMirrors:
 		cause, fix = "The mirrors of this KafkaMirrorMaker2 resource exist only after the template is rendered.", render
 	case loader.VariableClass:

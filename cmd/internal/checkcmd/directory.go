@@ -34,7 +34,7 @@ func readConfigDir(root string, warnings io.Writer) ([]loader.File, error) {
 		}
 		out = append(out, found...)
 	}
-	return out, nil
+	return joinCharts(root, out), nil
 }
 
 // judgeUnopened has only the name to go by. Most scripts and notes are unrelated, so they fail the run only if it is MirrorMaker 2's.

@@ -28,6 +28,11 @@ func Unopened(name string, cause error) File {
 	return File{Name: name, Extract: &Extract{unread: []Unread{{Reason: CannotOpen, At: Position{Line: 1, Column: 1}, Cause: cause.Error()}}}}
 }
 
+// Unrendered stands for the templates and values of a Helm chart. name is that of its Chart.yaml.
+func Unrendered(name string) File {
+	return File{Name: name, Extract: &Extract{unread: []Unread{{Reason: UnrenderedChart, At: Position{Line: 1, Column: 1}}}}}
+}
+
 // IsEmpty reports whether nothing in the script looks like a MirrorMaker 2 configuration.
 func (e *Extract) IsEmpty() bool { return len(e.documents) == 0 && len(e.unread) == 0 }
 

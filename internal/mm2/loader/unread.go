@@ -37,6 +37,7 @@ const (
 	TooLarge
 	TooManyConnectors
 	CannotOpen
+	UnrenderedChart
 )
 
 // assigned matches what stands between a key and its value in any format, also with the escapes of a string around it.
