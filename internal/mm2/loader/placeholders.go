@@ -57,6 +57,10 @@ func maskTemplates(b []byte, json bool) (text []byte, marks []int) {
 		return b, nil
 	}
 	text = bytes.Clone(b)
+	for _, comment := range templateComment.FindAllIndex(b, -1) {
+		marks = append(marks, comment[0])
+		copy(text[comment[0]:], blank(b[comment[0]:comment[1]]))
+	}
 	var empty [][2]int // byte ranges of YAML lines that hold only a template directive; they are emptied, as a line of spaces can break a block scalar
 	for at := 0; at < len(text); {
 		end := bytes.IndexByte(text[at:], '\n')
@@ -79,6 +83,7 @@ func maskTemplates(b []byte, json bool) (text []byte, marks []int) {
 		}
 		at += end + 1
 	}
+	slices.Sort(marks)
 	if len(empty) == 0 {
 		return text, marks
 	}
@@ -88,6 +93,9 @@ func maskTemplates(b []byte, json bool) (text []byte, marks []int) {
 	}
 	return append(out, text[from:]...), marks
 }
+
+// templateComment matches a comment of Go's templates, which Helm uses, if it has several lines.
+var templateComment = lazy.MustCompile(`\{\{(?:- )?/\*(?:[^*\n]|\*[^/\n])*\n(?s:.*?)\*/(?: -)?\}\}`)
 
 var inlinePlaceholder = lazy.MustCompile(`\{\{.*?\}\}|\{[%#].*?[%#]\}|<%.*?%>|%\{.*?\}`)
 
