@@ -187,13 +187,18 @@ func (r terraformReader) template(whole hclsyntax.Expression, parts ...hclsyntax
 }
 
 // heredocText returns the lines of a here-document as the file has them, so that a finding in them keeps its position.
-// The form <<- removes the indentation of the first line from all of them.
+// The form <<- removes the least indentation that a line with text has.
 func heredocText(source string) string {
 	head, body, _ := strings.Cut(strings.ReplaceAll(source, "\r\n", "\n"), "\n")
 	body = body[:strings.LastIndexByte(body, '\n')+1] // without the closing word
 	if !strings.HasPrefix(head, "<<-") {
 		return body
 	}
-	indent := body[:len(body)-len(strings.TrimLeft(body, " "))]
+	indent := body // longer than any
+	for line := range strings.Lines(body) {
+		if own := line[:len(line)-len(strings.TrimLeft(line, " \t"))]; strings.TrimSpace(line) != "" && len(own) < len(indent) {
+			indent = own
+		}
+	}
 	return strings.ReplaceAll("\n"+body, "\n"+indent, "\n")[1:]
 }

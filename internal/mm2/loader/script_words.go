@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
 // span is a range of bytes in a script.
@@ -69,6 +71,9 @@ func readHeredoc(source []byte, heredoc *syntax.Redirect, numbers expansionNumbe
 		q = singleQuoted
 	}
 	w.addParts(heredoc.Hdoc.Parts, q)
+	if heredoc.Op == syntax.DashHdoc {
+		w.text = []byte(leadingTabs.ReplaceAllString(string(w.text), ""))
+	}
 	return w
 }
 
@@ -139,7 +144,10 @@ func (w *wordText) addLiteral(at span, q quoting) {
 	}
 }
 
-var newline = []byte("\n")
+var (
+	newline     = []byte("\n")
+	leadingTabs = lazy.MustCompile(`(?m)^\t+`)
+)
 
 // fallbackOperators leave the value of a variable that is set as it is.
 var fallbackOperators = []syntax.ParExpOperator{
