@@ -48,15 +48,15 @@ func ReplaceAtomically(name string, fill func(*os.File) error) error {
 	return p.replace(name, fill)
 }
 
-// Edit atomically replaces the content of an existing file, such as a configuration. Links to it, its mode and its owner stay.
+// Edit atomically replaces the content of an existing file, such as a configuration. Symbolic links to it, its mode, ACL and owner stay.
 func Edit(name string, content []byte) error {
 	info, err := os.Stat(name)
 	if err != nil {
 		return err
 	}
 	return placeByName(resolveLinks(name)).replace(name, func(f *os.File) error {
-		// Set owner and mode before writing, because the content may include secrets.
-		if err := cmp.Or(copyOwner(f, info), f.Chmod(info.Mode().Perm())); err != nil {
+		// Set the rights before writing, because the content may include secrets.
+		if err := cmp.Or(copyOwner(f, info), copyACL(f, name), f.Chmod(info.Mode().Perm())); err != nil {
 			return err
 		}
 		_, err := f.Write(content)
