@@ -87,7 +87,7 @@ func (p *parser) parse() (tree node, err error) {
 		if p.peek() == ')' {
 			p.fail("Unmatched closing ')'")
 		}
-		p.fail("Unexpected internal error")
+		p.fail("Unescaped trailing backslash")
 	}
 	return tree, nil
 }
