@@ -32,7 +32,10 @@ var (
 		"ssl.", "sasl.", "security.", "listeners", "plugin.path", "rest.", "bootstrap.servers",
 		"consumer.interceptor.classes", "producer.interceptor.classes",
 	}
-	forbiddenPrefixExceptions = []string{"ssl.endpoint.identification.algorithm", "ssl.cipher.suites", "ssl.protocol", "ssl.enabled.protocols"}
+	forbiddenPrefixExceptions = []string{
+		"ssl.endpoint.identification.algorithm", "ssl.cipher.suites", "ssl.protocol", "ssl.enabled.protocols",
+		"rest.extension.classes", // from Strimzi 1.3 on
+	}
 )
 
 // checkResourceKeys checks the Kafka settings in a KafkaMirrorMaker2 resource.

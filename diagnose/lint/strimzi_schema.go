@@ -23,7 +23,6 @@ var (
 		spec: []string{
 			"version", "replicas", "image", "target", "mirrors", "resources", "livenessProbe", "readinessProbe",
 			"jvmOptions", "jmxOptions", "logging", "clientRackInitImage", "rack", "metricsConfig", "tracing", "template",
-			"plugins",
 		},
 		mirror: []string{
 			"source", "sourceConnector", "checkpointConnector", "topicsPattern", "topicsExcludePattern", "groupsPattern",

@@ -155,6 +155,8 @@ func (p unknownField) guessIntent() (hint string, fixes []remedy) {
 		return "Its new name is " + current + ".", p.renameFix(current, true)
 	case similar != "":
 		return "Did you mean " + similar + "?", p.renameFix(similar, isUnambiguous(name, similar, p.known))
+	case name == "plugins":
+		return "Only KafkaConnect has it.", s.textOnlyFix("Put the plug-ins into an image, and name that in spec.image.")
 	case name == "pause":
 		return "", s.textOnlyFix("Set state: paused.")
 	case name == "config" && p.path == "spec.":
