@@ -79,6 +79,9 @@ func findSchemaViolations(s *setup) (found problems) {
 	if isStrimzis && api == "v1alpha1" {
 		found = append(found, removedAPIVersion{s})
 	}
+	if s.isV1() && s.spec().Field("clusters") != nil && s.spec().Field("target") == nil {
+		return append(found, unconvertedResource{s}) // its unknown and missing fields all follow from that
+	}
 	if s.overlay {
 		found = append(found, likelyPatch{s, s.fieldLocation(spec, "spec")})
 	}

@@ -60,6 +60,22 @@ func (p removedAPIVersion) describe() draft {
 	}
 }
 
+// unconvertedResource has the API version v1, and the fields of v1beta2.
+type unconvertedResource struct{ setup *setup }
+
+func (p unconvertedResource) describe() draft {
+	s := p.setup
+	return draft{
+		slug:        slugs.StrimziUnknownField,
+		severity:    finding.Error,
+		at:          s.fieldLocation(s.resource.Field("apiVersion"), "apiVersion"),
+		cause:       "The resource has the API version v1, but the fields of v1beta2, such as spec.clusters.",
+		consequence: "Kubernetes rejects the resource.",
+		fixes: s.textOnlyFix("Set apiVersion: kafka.strimzi.io/v1beta2, which Strimzi serves up to 0.51. For v1, then convert the " +
+			"file with Strimzi's API conversion tool: it moves the clusters to spec.target and to a source in each mirror."),
+	}
+}
+
 type likelyPatch struct {
 	setup *setup
 	at    location
@@ -173,7 +189,7 @@ func (p unknownField) guessIntent() (hint string, fixes []remedy) {
 	case name == "heartbeatConnector" && s.isV1():
 		hint = "It was removed in v1; nothing depends on heartbeats."
 	case slices.Contains([]string{"connectCluster", "clusters", "sourceCluster", "targetCluster"}, name):
-		hint = "v1 uses spec.target, and a source in each mirror."
+		return "v1 uses spec.target, and a source in each mirror.", s.textOnlyFix("Move what %s says to those fields.", name)
 	}
 	return hint, s.fixBy(removal(p.location()), "Remove the field.")
 }
