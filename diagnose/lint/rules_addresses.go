@@ -137,7 +137,10 @@ func (s *setup) laterAtOneAddress(a, b string) (later conf.Cluster, isSame bool)
 
 func (s *setup) addressLocation(c conf.Cluster) location {
 	if s.mode == mm2.ModeStrimzi {
-		_, at := s.findCluster(c.Alias)
+		cluster, at := s.findCluster(c.Alias)
+		if address := cluster.Field("bootstrapServers"); address != nil {
+			return s.fieldLocation(address, at.key)
+		}
 		return at
 	}
 	return settingLocation(c.Bootstrap)
@@ -156,7 +159,7 @@ func (p sameAddress) describe() draft {
 		at:          f.setup.addressLocation(p.later),
 		cause:       fmt.Sprintf("%s and %s have the same address, %s.", f.Source, f.Target, printable(p.later.Bootstrap.Value)),
 		consequence: "MirrorMaker 2 replicates one cluster into itself, so there is no cluster to fail over to.",
-		fixes:       f.setup.textOnlyFix("Use the address of the other cluster, or of %s.", p.later.Alias),
+		fixes:       f.setup.textOnlyFix("Give %s the address of its own cluster.", p.later.Alias),
 	}
 }
 

@@ -42,6 +42,7 @@ func (p *printer) lintPlaces(block lintBlock, places []location, changes []lineC
 		isChanged := s.File == first.File && s.Line > 0 && slices.ContainsFunc(changes, func(c lineChange) bool { return c.number == s.Line })
 		return isChanged || onlyAdds && !hasSeveralLines
 	})
+	quoted = slices.CompactFunc(quoted, func(a, b location) bool { return a.File == b.File && a.Line == b.Line && a.Column == b.Column })
 	heading := first
 	if changes != nil || len(first.line()) <= p.Screen.TextWidth()-term.Margin && strings.Contains(first.maskedLine(), first.Key) {
 		heading.Key = ""
