@@ -30,7 +30,8 @@ func TestOneMistakeGivesOneFix(t *testing.T) {
 	const clusters = "clusters = a, b\na.bootstrap.servers = a:9092\nb.bootstrap.servers = b:9092\n"
 	const oneWay, sync = clusters + "a->b.enabled = true\n", "a->b.sync.group.offsets.enabled = true\n"
 	const twoWay = oneWay + "b->a.enabled = true\n"
-	const switchOn = "Set a->b.sync.group.offsets.enabled = true and restart MirrorMaker 2. This fix assumes that your consumer groups run on a. Leave group offset sync disabled for b->a."
+	const switchOn = "Set a->b.sync.group.offsets.enabled = true and restart MirrorMaker 2. This fix assumes that your consumer groups run on a. Leave group offset sync disabled for b->a." +
+		" If no consumers will fail over, put this in .mm2doctor.yaml instead: `purpose: {a->b: records}`."
 	const source = "connector.class = MirrorSource\nsource.cluster.alias = a\nsource.cluster.bootstrap.servers = a:9092\n" +
 		"target.cluster.bootstrap.servers = b:9092\nkey.converter = ByteArrayConverter\nvalue.converter = ByteArrayConverter\n"
 	const move = "Move it to the MirrorCheckpointConnector, as sync.group.offsets.enabled. " +

@@ -108,7 +108,7 @@ func (p disabledGroupOffsetSync) fixes() []remedy {
 	fix := sync.addFix("true")
 	fix[0].text += fmt.Sprintf(" This fix assumes that your consumer groups run on %s. Leave group offset sync "+
 		"disabled for %s.", f.Source, p.reverse.Name())
-	return fix
+	return f.orRecordsOnly(fix)
 }
 
 func (f *flow) selectsNoGroups() bool {
