@@ -73,6 +73,9 @@ func TestHarmDependsOnReleaseAndFlow(t *testing.T) {
 	)
 	threeBrokers := strings.Replace(oneFlow, "b:9092", "b1:9092,b2:9092,b3:9092", 1)
 	overriding := strings.Replace(resourceV1beta2, "        offset-syncs", override, 1)
+	withPolicy := func(name string) string {
+		return strings.Replace(overriding, "      offset.storage", strings.Replace(policy, "None", name, 1), 1)
+	}
 	excluding := strings.Replace(resourceV1beta2, "        sync.group.offsets.enabled",
 		"        topics.exclude: orders.*\n        sync.group.offsets.enabled", 1)
 	for _, c := range []slugCase{
@@ -93,6 +96,9 @@ func TestHarmDependsOnReleaseAndFlow(t *testing.T) {
 		{name: "overrides allowed", file: overriding, slug: "malformed-value"},
 		{name: "overrides forbidden", file: strings.Replace(overriding, "      offset.storage", policy, 1),
 			slug: "malformed-value", want: "23:error", text: "allows no overrides"},
+		{name: "only logins", file: withPolicy("Principal"), slug: "malformed-value", want: "23:error", text: "no override of linger.ms"},
+		{name: "an empty allowlist", file: withPolicy("Allowlist"), slug: "malformed-value", want: "23:error", text: "Add linger.ms to"},
+		{name: "on the allowlist", file: withPolicy("Allowlist\n      " + keyOverrideAllowlist + ": acks, linger.ms"), slug: "malformed-value"},
 		{name: "a topic without checkpoints", file: excluding, slug: "filter-not-shared", want: "26:warning"},
 	} {
 		c.run(t)

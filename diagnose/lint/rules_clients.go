@@ -186,39 +186,6 @@ func (p clientConflict) describe() draft {
 	}
 }
 
-// findForbiddenOverrides reports producer overrides on a worker that allows none, which is the default before 3.0
-// (KIP-722). connect-mirror-maker allows all, whatever the file says.
-func findForbiddenOverrides(f *flow) problems {
-	value, policy := f.stringSetting(conf.Worker, "connector.client.config.override.policy")
-	if f.setup.mode == mm2.ModeDedicated || !f.setup.isWorkerKnown() || value != "None" || policy.mayBeSetLater() {
-		return nil
-	}
-	for _, e := range f.ExplicitSettings(conf.SourceConnector) {
-		if strings.HasPrefix(e.Key, producerOverride) {
-			return problems{forbiddenOverride{policy, settingLocation(e)}}
-		}
-	}
-	return nil
-}
-
-type forbiddenOverride struct {
-	policy setting
-	at     location
-}
-
-func (p forbiddenOverride) describe() draft {
-	f := p.policy.flow
-	return draft{
-		slug:        slugs.MalformedValue,
-		severity:    warningIf(p.policy.IsDefault()),
-		at:          p.at,
-		flow:        f.Name(),
-		cause:       "The worker's " + p.policy.key + " is None (the default before 3.0), so it allows no overrides.",
-		consequence: "Connect rejects the source connector.",
-		fixes:       f.setup.fixBy(f.newWorkerSetting(p.policy.key, "All"), "Set %s = All on the worker.", p.policy.key),
-	}
-}
-
 type tokenURLReminder struct{ url setting }
 
 func (p tokenURLReminder) describe() draft {
