@@ -18,8 +18,11 @@ var (
 
 const workerCollisionConsequence = "They act as members of one Connect cluster and overwrite each other's connectors."
 
-// findWorkerOnSource reports a Connect worker that is attached to the flow's source. A worker writes its connectors'
-// records to its own cluster.
+const newOffsetsTopicAdvice = "Workers with a new offset.storage.topic replicate every record again. If they have run, first stop " +
+	"them and copy the records of the old offsets topic, with their keys, into the new one."
+
+// findWorkerOnSource reports a Connect worker that is attached to the flow's source, or to the cluster of another flow. A worker
+// writes its connectors' records to its own cluster.
 func findWorkerOnSource(f *flow) (found problems) {
 	for _, c := range f.connectors {
 		// MSK Connect names the worker's cluster in each connector. Two equal Terraform references are the same cluster.
@@ -126,7 +129,7 @@ func (p sharedStorageTopic) describe() draft {
 		otherLocations: []location{p.other},
 		cause:          fmt.Sprintf("Workers of two different groups on one cluster share %s = %s.", p.at.key, p.topic),
 		consequence:    "They overwrite each other's connectors and offsets.",
-		fixes:          p.setup.textOnlyFix("Give each Connect cluster its own topics."),
+		fixes:          p.setup.textOnlyFix("Give each Connect cluster its own topics. %s", newOffsetsTopicAdvice),
 	}
 }
 
@@ -195,6 +198,6 @@ func (p resourceWorkerCollision) describe() draft {
 		cause: fmt.Sprintf("The workers of %s and %s connect to the same cluster with the same %s, %s.",
 			p.other.flow.StrimziMirror.Name, p.own.flow.StrimziMirror.Name, p.own.key, p.own.Value),
 		consequence: workerCollisionConsequence,
-		fixes:       textFix(mm2.ModeStrimzi, "Give each resource its own group.id and storage topics."),
+		fixes:       textFix(mm2.ModeStrimzi, "Give each resource its own group.id and storage topics. "+newOffsetsTopicAdvice),
 	}
 }
