@@ -30,41 +30,59 @@ func findWorkerOnSource(f *flow) (found problems) {
 		if field == nil || c.Component == conf.HeartbeatConnector || field.Value.ScalarText() == confdoc.TerraformExpression {
 			continue
 		}
-		if f.writesToSource(c.Component, field.Value.ScalarText()) {
-			found = append(found, workerOnSource{f, location{c.File, field.Line, field.Column, field.Key}})
+		if alias := f.wrongClusterOf(c.Component, field.Value.ScalarText()); alias != "" {
+			found = append(found, workerOnSource{f, alias, location{c.File, field.Line, field.Column, field.Key}})
 		}
 	}
-	if w := f.setup.worker; w != nil {
-		if address := w.value("bootstrap.servers"); !isUnresolved(address) && f.writesToSource(conf.SourceConnector, address) {
-			found = append(found, workerOnSource{f, w.locationOf("bootstrap.servers")})
+	if w := f.setup.worker; w != nil && !isUnresolved(w.value("bootstrap.servers")) {
+		if alias := f.wrongClusterOf(conf.SourceConnector, w.value("bootstrap.servers")); alias != "" {
+			found = append(found, workerOnSource{f, alias, w.locationOf("bootstrap.servers")})
 		}
 	}
 	return found
 }
 
-func (f *flow) writesToSource(component conf.Component, workerAddress string) bool {
-	if _, isRedirected := f.ExplicitSetting(component, mm2.KeyProducerOverrideBootstrap); isRedirected {
-		return false
+// wrongClusterOf returns the alias of the cluster to which a connector's records go instead of the target, or "". An address that no
+// flow has may be another name of the target.
+func (f *flow) wrongClusterOf(component conf.Component, workerAddress string) string {
+	_, isRedirected := f.ExplicitSetting(component, mm2.KeyProducerOverrideBootstrap)
+	if isRedirected || shareAddress(workerAddress, f.setup.bootstrapOf(f.Target)) {
+		return ""
 	}
-	return shareAddress(workerAddress, f.setup.bootstrapOf(f.Source)) && !shareAddress(workerAddress, f.setup.bootstrapOf(f.Target))
+	if shareAddress(workerAddress, f.setup.bootstrapOf(f.Source)) {
+		return f.Source
+	}
+	for _, other := range f.setup.flows {
+		isKnownToDiffer := other.Target != f.Target && !isUnresolved(f.setup.bootstrapOf(f.Target))
+		if isKnownToDiffer && len(f.setup.files.workerFiles) == 1 && shareAddress(workerAddress, f.setup.bootstrapOf(other.Target)) {
+			return other.Target
+		}
+	}
+	return ""
 }
 
 type workerOnSource struct {
-	flow *flow
-	at   location
+	flow    *flow
+	cluster string // the alias of the worker's
+	at      location
 }
 
 func (p workerOnSource) describe() draft {
 	f := p.flow
+	role, fix := "the source", fmt.Sprintf("Run the connectors on a worker that is connected to %s.", f.Target)
+	if p.cluster != f.Source {
+		role = "which is not the target"
+		fix += fmt.Sprintf(" Or set %s on each of them to the address of %s.", mm2.KeyProducerOverrideBootstrap, f.Target)
+	}
 	return draft{
 		slug:     slugs.ConnectClusterNotTarget,
 		severity: finding.Error,
 		at:       p.at,
 		flow:     f.Name(),
-		cause: fmt.Sprintf("The worker is connected to %s, the source of %s, and a worker writes its connectors' records "+
-			"to its own cluster.", f.Source, f.Name()),
+		cause: fmt.Sprintf("The worker is connected to %s, %s of %s, and a worker writes its connectors' records "+
+			"to its own cluster.", p.cluster, role, f.Name()),
 		consequence: "Data and checkpoints go to the wrong cluster.",
-		fixes:       f.setup.textOnlyFix("Run the connectors on a worker that is connected to %s.", f.Target),
+		fixes:       f.setup.textOnlyFix("%s", fix),
 	}
 }
 
