@@ -28,7 +28,7 @@ var (
 	rateSettings = []string{".interval.seconds", "offset.lag.max"}
 )
 
-// isRisky reports whether a change could lose data or make MirrorMaker 2 write more, although the behavior stays the same.
+// isRisky reports whether a change could lose data, slow MirrorMaker 2 or make it write more, although the behavior stays the same.
 func (r remedy) isRisky(c change) bool {
 	isRespelling := c.kind == setValue && c.isCertain
 	switch {
@@ -41,20 +41,23 @@ func (r remedy) isRisky(c change) bool {
 	case strings.HasSuffix(c.key, ".interval.seconds") && (isOffOrZero(c.value) || r.setup.turnsOff(settingNameOf(c.key))):
 		return true
 	case mm2.ContainsAny(c.key, rateSettings) && c.kind == renameKey:
-		return writesMoreThanByDefault(settingNameOf(c.key), c.value)
+		return changesPace(settingNameOf(c.key), c.value)
 	case mm2.ContainsAny(c.key, rateSettings):
 		return !isRespelling
 	}
 	return false
 }
 
-// writesMoreThanByDefault is for one of the rateSettings. Those that refresh topics and groups only read.
-func writesMoreThanByDefault(name, value string) bool {
+// changesPace reports whether a value of one of the rateSettings makes MirrorMaker 2 slower than its default does, or makes it write
+// more. The jobs that refresh topics and groups only read.
+func changesPace(name, value string) bool {
 	key, _ := conf.LookupMM2Key(name)
 	text, _ := key.Default(mm2.Version{})
 	byDefault, _ := strconv.Atoi(text)
 	wanted, err := strconv.Atoi(strings.TrimSpace(value))
-	return !strings.HasPrefix(name, "refresh.") && (err != nil || wanted < byDefault)
+	isSlower := wanted > byDefault && strings.HasSuffix(name, ".interval.seconds")
+	writesMore := wanted < byDefault && !strings.HasPrefix(name, "refresh.")
+	return err != nil || isSlower || writesMore
 }
 
 // isOffOrZero reports whether an interval turns its task off, which a negative one does, or leaves it no pause.

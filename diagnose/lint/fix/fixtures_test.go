@@ -162,8 +162,8 @@ func TestFixesInYAMLAndJSON(t *testing.T) {
 		return "[\n  {\"name\": \"cp\", \"config\": {\n    \"connector.class\": \"org.apache.kafka.connect.mirror.MirrorCheckpointConnector\",\n    \"source.cluster.alias\": \"a\", \"target.cluster.alias\": \"b\",\n    \"source.cluster.bootstrap.servers\": \"a:9092\", \"target.cluster.bootstrap.servers\": \"b:9092\",\n    " + line + ",\n    \"groups\": \".*\" } }\n]\n"
 	}
 	for _, tc := range []struct{ name, text, want string }{
-		{"a misspelt key", res("topicsPattern: x", "emit.checkpoint.interval.seconds: 90 # s"), res("topicsPattern: x", "emit.checkpoints.interval.seconds: 90 # s")},
-		{"quoted", res("topicsPattern: x", "'emit_checkpoints_interval_seconds': 90"), res("topicsPattern: x", "'emit.checkpoints.interval.seconds': 90")},
+		{"a misspelt key", res("topicsPattern: x", "emit.checkpoint.interval.seconds: 60 # s"), res("topicsPattern: x", "emit.checkpoints.interval.seconds: 60 # s")},
+		{"quoted", res("topicsPattern: x", "'emit_checkpoints_interval_seconds': 60"), res("topicsPattern: x", "'emit.checkpoints.interval.seconds': 60")},
 		{"a misspelt switch that is on", res("topicsPattern: x", "sync.group.offset.enabled: true"), ""},
 		{"a list of what is let through", res("topicsIncludePattern: x", "sync.group.offsets.enabled: true"), ""},
 		{"a field", res("topicPattern: .*", "tasks.max: 1"), res("topicsPattern: .*", "tasks.max: 1")},
@@ -173,7 +173,7 @@ func TestFixesInYAMLAndJSON(t *testing.T) {
 		{"a quoted value", res("topicsPattern: x", "admin.timeout.ms: '\"9000\"'"),
 			res("topicsPattern: x", "admin.timeout.ms: '9000'")},
 		{"a quoted switch", res("topicsPattern: x", "sync.group.offsets.enabled: '\"true\"'"), ""},
-		{"JSON, a misspelt key", connector(`"sync.group.offset.interval.seconds": "90"`), connector(`"sync.group.offsets.interval.seconds": "90"`)},
+		{"JSON, a misspelt key", connector(`"sync.group.offset.interval.seconds": "60"`), connector(`"sync.group.offsets.interval.seconds": "60"`)},
 		{"JSON, a misspelt switch that is on", connector(`"sync.group.offset.enabled": "true"`), ""},
 		{"JSON, both", connector(`"sync.group.offset.enabled": "true", "sync.group.offsets.enabled": "false"`), ""},
 		{"JSON, a quoted value", connector(`"admin.timeout.ms": "'9000'"`), connector(`"admin.timeout.ms": "9000"`)},

@@ -113,7 +113,9 @@ func TestOnlyHarmlessFixesAreWritten(t *testing.T) {
 		{running, "emit.checkpoint.interval.seconds = 0", ""},
 		{running, "emit.checkpoint.interval.seconds = 5", ""}, // twelve times the checkpoints
 		{running, "a->b.offset.lag.mx = 0", ""},
-		{running, "emit.checkpoint.interval.seconds = 90", "emit.checkpoints.interval.seconds = 90"},
+		{running, "emit.checkpoint.interval.seconds = 90", ""}, // slower
+		{running, "emit.checkpoint.interval.seconds = 60", "emit.checkpoints.interval.seconds = 60"},
+		{running, "a->b.producer.linger.ms = 50", ""}, // an info, which the default report does not show
 		{running + "sync.topic.configs.interval.seconds = -1\n", "a->b.sync.topic.config.interval.seconds = 5", ""},
 		{running, "a.ssl.truststore.location = /stores #1/t.jks", ""},
 		{running, "a.ssl.truststore.location = /t # why", "# why\na.ssl.truststore.location = /t"},
