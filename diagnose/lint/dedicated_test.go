@@ -99,7 +99,7 @@ func TestSettingsSeenInPublicFiles(t *testing.T) {
 		{name: "a dead letter queue for all flows", text: "errors.deadletterqueue.topic.name = dlq\n", want: []string{"6 info no-effect-key"}},
 		{name: "exactly-once behind a flow", text: "east->west.exactly.once.source.support = enabled\n", want: []string{"6 warning no-effect-key"}},
 		{name: "an override behind a cluster", text: "west.producer.override.linger.ms = 5\n", want: []string{"6 warning wrong-prefix"}},
-		{name: "overrides behind a flow", text: "east->west.producer.override.linger.ms = 5\neast->west.consumer.override.max.poll.records = 5\n", want: []string{"7 info wrong-prefix"}},
+		{name: "overrides behind a flow", text: "east->west.producer.override.linger.ms = 5\neast->west.consumer.override.max.poll.records = 5\n", want: []string{"7 warning wrong-prefix"}},
 		{name: "a pattern of groups that the built-in list excludes", text: "groups = app-.*, connect-.*\n", want: []string{"6 warning group-filtered-out"}},
 		{name: "a pattern of topics that is excluded", text: "topics = orders-.*\ntopics.exclude = orders-.*\n", want: []string{"6 warning group-topic-filtered-out"}},
 		{name: "a pattern of which a part is excluded", text: "topics = orders-.*\ntopics.exclude = orders-eu-.*\n"},

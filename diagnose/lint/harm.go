@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
@@ -118,7 +117,7 @@ func (p ineffectiveKey) wouldChange(f *flow) bool {
 	case brokerTopicDefault:
 		return key != "default.replication.factor" || !f.runsWith("replication.factor", p.value)
 	case connectionKeyWithoutSide, sideWithoutCluster, addressUnderSide, clusterKeyUnderSide:
-		return !f.connectsWith(p.at.key, p.value)
+		return !f.connectsWith(p.at.key, p.value) && !f.runsWith(key, p.value)
 	case clientKeyUnderSide:
 		return !f.connectsWith(p.prefix+key, p.value) && !f.runsWith(key, p.value)
 	case keyOnWrongConnector:
@@ -133,8 +132,7 @@ func (p ineffectiveKey) wouldChange(f *flow) bool {
 	case misspeltClientKey:
 		return !f.runsWith(key, p.value)
 	}
-	isMisplaced := p.slug() == slugs.NoEffectKey || p.slug() == slugs.WrongPrefix && p.fault != misspeltKeyUnderAlias
-	return !isMisplaced || !f.runsWith(key, p.value)
+	return !p.isMisplaced() || !f.runsWith(key, p.value)
 }
 
 // connectsWith reports whether a misplaced address or security setting is in effect anyway. A key that names neither the source

@@ -29,6 +29,11 @@ func TestSeverityFollowsHarm(t *testing.T) {
 		"east.auto.offset.reset = latest":                                    "6 warning wrong-prefix",
 		"consumer.auto.offset.reset = earliest":                              "6 info wrong-prefix",
 
+		"source.cluster.consumer.max.poll.records = 500":        "6 info wrong-prefix",
+		"east->west.consumer.override.max.poll.records = 500":   "6 info wrong-prefix",
+		"east->west.consumer.override.max.poll.records = 20000": "6 warning wrong-prefix",
+		"east.receive.buffer.bytes = 16777216":                  "6 warning wrong-prefix",
+
 		"west.producer.acks = 1":                             drops,
 		override + "acks = 0":                                drops,
 		"west.producer.acks = 1\n" + override + "acks = all": "",
@@ -83,7 +88,7 @@ func TestHarmDependsOnReleaseAndFlow(t *testing.T) {
 		{"seeks to 0", latest, middle, mm2.V(3, 6, 1), "5:warning", "whose first records are deleted"},
 		{"does not seek", latest, middle, mm2.V(3, 6, 2), "5:warning", "in a new partition, or a partition whose"},
 		{name: "no advice to apply a harmful value", file: oneFlow + "a->b.producer.acks = 1", slug: "no-effect-key",
-			want: "5:info", text: "Remove the line. Where this value takes effect"},
+			want: "5:info", text: "If you want that, use b.producer.acks instead."},
 		{name: "one replica", file: threeBrokers + "replication.factor = 1", slug: low, want: "5:warning"},
 		{name: "one replica of the records alone", slug: low, want: "5:warning",
 			file: oneFlow + "replication.factor = 1\ncheckpoints.topic.replication.factor = 3"},

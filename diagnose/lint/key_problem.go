@@ -45,6 +45,10 @@ func (p ineffectiveKey) describe() draft {
 		fixes:       p.fixes(),
 		isIdleKey:   lack == "" && p.isIdle(),
 	}
+	isMovedUnseen := severity == finding.Info && p.isMisplaced() && p.replacement != "" // the default report shows no info
+	if isMovedUnseen && slices.ContainsFunc(p.setup.files.runningFlowsAt(p.at), p.wouldChange) {
+		d.fixes[0].needsReview = true
+	}
 	if p.replacement != "" {
 		d.observed = property("meant", p.replacement)
 	}
@@ -58,6 +62,10 @@ func (p ineffectiveKey) describe() draft {
 		d.consequence = "The default, or a value set elsewhere, applies instead."
 	}
 	return d
+}
+
+func (p ineffectiveKey) isMisplaced() bool {
+	return p.slug() == slugs.NoEffectKey || p.slug() == slugs.WrongPrefix && p.fault != misspeltKeyUnderAlias
 }
 
 // fillIn replaces the names in braces, such as {key}, in a text of keyWordings with this problem's facts.
@@ -90,7 +98,7 @@ func (p ineffectiveKey) fixes() []remedy {
 	case p.fault == misspeltKeyInEffect && p.definition.Name != "":
 		advice = "Remove the line; the " + ownerOf(p.definition).String() + " already has the value."
 	case p.replacement != "" && harm != "":
-		advice = "Remove the line. Where this value takes effect, " + harm + "."
+		advice = "Remove the line. Where this value takes effect, " + harm + ". If you want that, use " + p.replacementKey() + " instead."
 	case p.fault == oldNameBesideNew && p.value == "":
 		advice = "Remove the line; it has no effect."
 	case p.isFactorOfCluster():

@@ -232,7 +232,7 @@ var keyWordings = map[keyFault]keyWording{
 	},
 	consumerOverride: {
 		slug:     slugs.WrongPrefix,
-		severity: finding.Info,
+		severity: finding.Warning,
 		cause: "{key} has no effect: Connect passes it only to the consumers of sink connectors. MirrorMaker 2's" +
 			" consumers use the prefix consumer. or source.consumer. instead.",
 	},

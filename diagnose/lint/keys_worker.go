@@ -15,6 +15,10 @@ var workerPluginPrefixes = []string{
 	"confluent.",
 }
 
+// socketBufferClients has the client whose records pass through each buffer. The worker reads these settings too, but only for its
+// own few messages.
+var socketBufferClients = map[string]clientKind{"receive.buffer.bytes": consumerClient, "send.buffer.bytes": producerClient}
+
 // isWorkerKey reports whether only the Connect worker reads a setting. group.id counts as one, because it names the
 // workers' group; MirrorMaker 2's consumers join no group.
 func isWorkerKey(key string) bool {
@@ -45,6 +49,9 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 	isForWorker := conf.IsClusterConnectionKey(key, at.version) || isWorkerKey(key)
 	isPluginClass := slices.Contains([]string{"key.converter", "value.converter", "header.converter", "config.providers"}, key)
 	switch {
+	case at.isDedicated() && socketBufferClients[key] != clientKind{}:
+		client := socketBufferClients[key]
+		return typedKey(key, k.Type).with(clientKeyUnderAlias, keyFacts{client: client, replacement: at.prefix + client.prefix + key})
 	case isForWorker && !isKnown:
 		ofMM2, _ := conf.LookupMM2Key(key)
 		return typedKey(key, ofMM2.Type)
