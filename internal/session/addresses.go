@@ -17,7 +17,12 @@ import (
 
 // fromAddresses opens the clusters given by --source and --target and discovers the flows from their topics.
 func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.LoadedFiles) error {
-	if len(o.Source) == 0 || len(o.Target) == 0 {
+	switch hasSource, hasTarget := len(o.Source) > 0, len(o.Target) > 0; {
+	case hasSource && !hasTarget:
+		return problem.Usagef("--target is missing: add --target HOST:PORT, or specify an mm2.properties")
+	case hasTarget && !hasSource:
+		return problem.Usagef("--source is missing: add --source HOST:PORT, or specify an mm2.properties")
+	case !hasSource:
 		return problem.Usagef("nothing to read: specify an mm2.properties, or --source HOST:PORT and --target HOST:PORT; " +
 			"or name the inputs once in .mm2doctor.yaml")
 	}
