@@ -33,6 +33,7 @@ Move consumers
 
 Try it:  mm2doctor demo
 More:    watch, follow, compare, acls, capture, records  (--help-all)
+Shell:   mm2doctor completion --help
 `
 
 // printHelp prints the help of every command. Where a command has many flags, --help leaves out the description and the
