@@ -37,6 +37,7 @@ func TestMessageRegressions(t *testing.T) {
 		{"one address of both ends", "malformed-value", "east and west have the same address, w:9092.", "", mm2.Version{}, []string{strings.Replace(connector("Source", east), "e:9092", "w:9092", 1)}},
 		{"no interval", "malformed-value", "Java refuses to schedule the job", "", mm2.Version{}, []string{pair + "refresh.groups.interval.seconds = 0\n"}},
 		{"a negative interval", "malformed-value", "disables the job", "", mm2.Version{}, []string{pair + "sync.group.offsets.interval.seconds = -1\n"}},
+		{"no checkpoints", "malformed-value", "disables the job", "", mm2.Version{}, []string{pair + "emit.checkpoints.interval.seconds = -1\n"}},
 		{"checkpoints without a pause", "malformed-value", "emitted continuously", "", mm2.Version{}, []string{pair + "emit.checkpoints.interval.seconds = 0\n"}},
 	} {
 		var files []loader.File

@@ -31,11 +31,11 @@ func (v value) checkInteger(bits int) problems {
 		return v.invalid(badReplicationFactor, facts)
 	case v.name == mm2.KeyOffsetLagMax && n < 0:
 		return v.correctable(negativeOffsetLag, "100")
-	case isCheckpointInterval && n <= 0:
+	case isCheckpointInterval && n == 0:
 		return v.invalid(noCheckpointInterval, facts)
 	case isOfScheduledJob && n == 0:
 		return v.invalid(zeroInterval, facts)
-	case isOfScheduledJob && n < 0:
+	case (isOfScheduledJob || isCheckpointInterval) && n < 0:
 		return v.invalid(negativeInterval, facts)
 	case isInterval && looksLikeMillis(n):
 		seconds := strconv.FormatInt(max(n/1000, 1), 10)
