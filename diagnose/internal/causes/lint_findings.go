@@ -190,7 +190,7 @@ func (e *explainer) mergeSameCode(l *lintFinding, clusterFindings []*candidate) 
 		return
 	}
 	for _, c := range clusterFindings {
-		blamesSetting := l.hasLiveCheck() && c.finding.Subject.Key != "" && strings.HasSuffix(l.original.Key, c.finding.Subject.Key)
+		blamesSetting := l.hasLiveCheck() && l.isSettingBlamedBy(c)
 		if c.finding.Code != l.code() && !blamesSetting || !l.appliesToFlow(c.finding.Flow) {
 			continue
 		}
@@ -253,12 +253,20 @@ func (l *lintFinding) possibleEffects() []finding.Code {
 func (l *lintFinding) isIgnoredOrMisreadIn(f *flow.Flow) bool {
 	fd := l.candidate.finding
 	isIgnoredOrMisread := isKeyIgnored(fd) || l.rule().Has(finding.FixedFirst)
-	hasSteps := len(fd.Fixes) > 0 && len(fd.Fixes[0].Steps) > 0
 	isDedicated := repair.DeploymentMode(f) == mm2.ModeDedicated
 	if isOfRunningConnector := l.original.Connector != ""; isKeyIgnored(fd) && isOfRunningConnector && !isDedicated {
 		return false // there is no file to edit, and the other finding's fix has a command that sets the key
 	}
-	return isIgnoredOrMisread && (hasSteps || isDedicated)
+	return isIgnoredOrMisread && (l.hasSteps() || isDedicated)
+}
+
+func (l *lintFinding) hasSteps() bool {
+	fixes := l.candidate.finding.Fixes
+	return len(fixes) > 0 && len(fixes[0].Steps) > 0
+}
+
+func (l *lintFinding) isSettingBlamedBy(c *candidate) bool {
+	return c.finding.Subject.Key != "" && strings.HasSuffix(l.original.Key, c.finding.Subject.Key)
 }
 
 // copyLocationTo gives s the lint finding's file, line and column, unless s already names a file.
