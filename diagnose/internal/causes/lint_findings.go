@@ -226,8 +226,10 @@ func (e *explainer) addAsCause(l *lintFinding, clusterFindings []*candidate) {
 			Count:    1,
 			Cause:    cause.Cause,
 		})
+		// A check that blames the setting itself knows the value that it needs, which advice without a step does not.
+		hasBetterFix := l.isSettingBlamedBy(c) && !l.hasSteps()
 		l.copyLocationTo(&c.finding.Subject)
-		if l.isIgnoredOrMisreadIn(c.subject.Flow) {
+		if l.isIgnoredOrMisreadIn(c.subject.Flow) && !hasBetterFix {
 			fixes := withRestartStep(cause.Fixes, c.subject.Flow)
 			c.explanations = append(c.explanations, explanation{strength: wrongSetting, origin: l.candidate, fileFixes: fixes})
 		}
