@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 )
 
-func TestIntervalInMillisecondsIsNamedAndHealed(t *testing.T) {
+func TestIntervalThatStopsItsJobIsNamedAndHealed(t *testing.T) {
 	for _, cause := range flows.IntervalCauses {
 		for _, onConnect := range []bool{false, true} {
 			s := flows.DrawWith(cause, 1)
@@ -53,6 +53,23 @@ func TestModeratelyLongIntervalIsNoFault(t *testing.T) {
 		}}
 		if got := screenAt(t, s, s.WarmUp+25*time.Minute, s.OwnInput(), change); got.exitCode != 0 || len(got.alarms()) > 0 {
 			t.Errorf("%s = %s: want exit code 0 without a warning:\n%s", c.key, c.seconds, got.text)
+		}
+	}
+}
+
+func TestFixOfANegativeIntervalHasItsValue(t *testing.T) {
+	for name, want := range map[string]string{
+		"the checkpoint interval is negative":        `is -1, so MirrorMaker 2 never writes checkpoints.*emit\.checkpoints\.interval\.seconds = 60 `,
+		"the group offset sync interval is negative": `is -1, so MirrorMaker 2 never commits group offsets.*sync\.group\.offsets\.interval\.seconds = 60 `,
+		"the group refresh interval is negative":     `is -1, so MirrorMaker 2 finds new groups only.*refresh\.groups\.interval\.seconds = 600 `,
+		"the topic refresh interval is negative":     `is -1, so MirrorMaker 2 finds new topics.*refresh\.topics\.interval\.seconds = 600 `,
+	} {
+		for _, delay := range []time.Duration{40 * time.Second, 15 * time.Minute} {
+			s := flows.DrawWith(flows.CauseNamed(name), 1)
+			got := screenAt(t, s, s.PlantedAt()+delay, s.OwnInput())
+			if got.exitCode != 1 || !shows(got.text, want) || shows(got.text, `Wait|Specify a number|MirrorMaker 2's log`) {
+				t.Errorf("%s, after %s: want exit code 1, %q, and no other advice:\n%s", name, delay, want, got.text)
+			}
 		}
 	}
 }

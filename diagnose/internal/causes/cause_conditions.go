@@ -205,6 +205,14 @@ func whenSettingDiffers(key string) func(cause, effect *candidate) bool {
 	}
 }
 
+// whenJobIsOff returns a condition that holds if one of the intervals keeps its job from renewing the offsets of every group.
+func whenJobIsOff(intervals ...string) func(cause, effect *candidate) bool {
+	return func(cause, _ *candidate) bool {
+		isNamed := func(n snapshot.NameValue) bool { return slices.Contains(intervals, n.Name) }
+		return cause.finding.Kind == worker.KindFreezesAllGroups && slices.ContainsFunc(cause.finding.Observed, isNamed)
+	}
+}
+
 // topicSelectionDiffers reports whether the running configuration selects or discovers topics differently from the file.
 func topicSelectionDiffers(cause, _ *candidate) bool {
 	keys := []string{mm2.KeyTopics, mm2.KeyTopicsExclude, "topics.blacklist", "refresh.topics.enabled", mm2.KeyRefreshTopics}

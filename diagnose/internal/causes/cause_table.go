@@ -134,6 +134,9 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 		{codes.OffsetFromEarlierTopic, nil},
 		{codes.ACLMissing, isInternalTopicACL},
 	},
+	codes.CheckpointBehind: {
+		{codes.LatencyBudget, whenJobIsOff(mm2.KeyEmitCheckpointsInterval)},
+	},
 	codes.CheckpointConnectorNotWorking: {
 		{codes.PodNotRunning, nil},
 		{codes.FlowNotFound, nil},
@@ -175,6 +178,7 @@ var qualifiedCauses = map[finding.Code][]possibleCause{
 		{codes.ReplicatedFromTheMiddle, whenPartition(isInGapOfRecreatedSource)},
 	},
 	codes.TargetBehindCheckpoint: {
+		{codes.LatencyBudget, whenJobIsOff(mm2.KeyEmitCheckpointsInterval, mm2.KeySyncGroupOffsetsInterval)},
 		{codes.OffsetFromEarlierTopic, whenPartition(flow.GroupPartition.HasCheckpointBeyondLogEnd)},
 		{codes.SourceConnectorNotWorking, nil},
 		{codes.PartitionLeaderless, isCoordinatorLeaderless},

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/standing"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -79,11 +80,12 @@ func (p partitionCounts) Finding() *finding.Finding {
 	fd.Confirm(repair.DescribeTopicCommand(f.Src, row.Topic, "PartitionCount"))
 	fd.Confirm(repair.DescribeTopicCommand(f.Dst, row.TargetTopicName, "PartitionCount"))
 
+	offBy, offValue, _ := topicRefreshSwitch(f)
 	switch missing := p.onSource - p.onTarget; {
 	case missing < 0:
 		fd.Cause = "the target topic has more partitions than the source topic; the extra partitions stay empty"
 	case p.overdue == nil:
-		isWorthWaiting := !lag.IsInEffectOff(topicRefreshSeconds(f)) // otherwise the interval is the cause (MM2D-610)
+		isWorthWaiting := offBy != mm2.KeyRefreshTopics && !lag.IsInEffectOff(topicRefreshSeconds(f)) // otherwise the interval is the cause (MM2D-610)
 		fd.IsAwaited = isWorthWaiting && len(f.GroupsOnPartition(row.Topic, int32(p.onTarget))) > 0
 		fd.Cause = fmt.Sprintf("partition %d of %s does not exist on %s yet; MirrorMaker 2 adds partitions at its next topic refresh (%d s)%s",
 			p.onTarget, row.TargetTopicName, f.Target, topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
@@ -95,9 +97,9 @@ func (p partitionCounts) Finding() *finding.Finding {
 			finding.CountWithNoun(missing, "partition"), p.overdue.ID, age, topicRefreshSeconds(f))
 		fd.Consequence = "Records and offsets of the missing partitions are not on " + f.Target + "."
 	}
-	if missing := p.onSource - p.onTarget; missing > 0 && isTopicRefreshOff(f) {
+	if missing := p.onSource - p.onTarget; missing > 0 && offBy != "" {
 		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic. MirrorMaker 2 does not look for new "+
-			"partitions, because %s is false", finding.CountWithNoun(missing, "partition"), keyRefreshTopicsEnabled)
+			"partitions, because %s is %s", finding.CountWithNoun(missing, "partition"), offBy, offValue)
 	}
 	return fd
 }

@@ -3,6 +3,8 @@ package replication
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
@@ -143,14 +145,27 @@ func assignNewPartitionsFix(f *flow.Flow) []repair.Fix {
 
 const keyRefreshTopicsEnabled = "refresh.topics.enabled"
 
+// topicRefreshSwitch returns the setting that turns the search for topics off, with its value and the right one. key is "" if none does.
+func topicRefreshSwitch(f *flow.Flow) (key, value, right string) {
+	if refreshes, _, isKnown := f.BoolSetting(flow.SourceConnectorClass, keyRefreshTopicsEnabled); isKnown && !refreshes {
+		return keyRefreshTopicsEnabled, "false", "true"
+	}
+	interval := strings.TrimSpace(f.Setting(flow.SourceConnectorClass, mm2.KeyRefreshTopics).OrZero().Value)
+	if seconds, err := strconv.ParseInt(interval, 10, 64); err == nil && seconds < 0 {
+		return mm2.KeyRefreshTopics, interval, "600"
+	}
+	return "", "", ""
+}
+
 func isTopicRefreshOff(f *flow.Flow) bool {
-	refreshes, _, isKnown := f.BoolSetting(flow.SourceConnectorClass, keyRefreshTopicsEnabled)
-	return isKnown && !refreshes
+	key, _, _ := topicRefreshSwitch(f)
+	return key != ""
 }
 
 func enableTopicRefreshFix(f *flow.Flow) []repair.Fix {
 	text := "Let the source connector discover new partitions" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
-	enable := repair.SetSourceConnectorConfigStep(f, keyRefreshTopicsEnabled, "true")
+	key, _, right := topicRefreshSwitch(f)
+	enable := repair.SetSourceConnectorConfigStep(f, key, right)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), enable)
 }
 

@@ -57,7 +57,7 @@ func (j periodicJob) faultySetting(f *flow.Flow) (key, right string, isSwitchedO
 		return j.switchKey, "true", true
 	}
 	written, err := strconv.ParseInt(strings.TrimSpace(f.Setting(connector, j.key).OrZero().Value), 10, 64)
-	return j.key, strconv.FormatInt(j.defaultSeconds, 10), j.switchKey != "" && err == nil && written < 0
+	return j.key, strconv.FormatInt(j.defaultSeconds, 10), err == nil && written < 0
 }
 
 func (j periodicJob) isInEffectOff(f *flow.Flow) bool {
@@ -127,7 +127,11 @@ func (p frozenRow) Finding() *finding.Finding {
 		if key, _, isSwitchedOff := j.faultySetting(f); isSwitchedOff {
 			value := f.Setting(outcome.ConnectorOfInterval[j.key], key).OrZero().Value
 			fd.Title = "A job that a failover needs is switched off"
-			causes = append(causes, fmt.Sprintf("%s is %s, so MirrorMaker 2 %s only when it starts", key, value, j.work))
+			rest := j.work + " only when it starts"
+			if j.isForAllGroups { // unlike the searches for topics and groups, these jobs have no first run at the start
+				rest = "never " + j.work
+			}
+			causes = append(causes, fmt.Sprintf("%s is %s, so MirrorMaker 2 %s", key, value, rest))
 			fd.AddEvidence(key, value)
 		} else {
 			seconds := j.seconds(f)
