@@ -358,6 +358,8 @@ const (
 type PendingOneOffGroups struct {
 	Groups     []string
 	IgnoreLine string // the setting that leaves them, and later groups like them, out of the verdict
+	// MayWaitInVain is set if a release up to 3.7.0 may never write a checkpoint for one of them (KAFKA-15905).
+	MayWaitInVain bool
 }
 
 // Walk lists the steps that MirrorMaker 2 takes in one flow.

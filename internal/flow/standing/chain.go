@@ -65,6 +65,8 @@ type CheckpointLink struct {
 	Missed *CheckpointMiss
 	// BehindTask says whether a group without a checkpoint is below all offset syncs that its task holds (KAFKA-15905).
 	BehindTask tristate.Value
+	// MayMissFirst is set if the group may be behind its task so, or may be by the time that its discovery restarts the tasks.
+	MayMissFirst bool
 	// FrozenBelow is nil unless the checkpoint stands where that bug would leave it. It is the offset sync that the task has loaded.
 	FrozenBelow *snapshot.Sync
 }
@@ -97,11 +99,12 @@ func judgeChain(row flow.GroupPartition) Chain {
 		Records:    links.Records(row),
 		OffsetSync: SyncLink{Link: links.OffsetSync(row), Missed: links.MissedSync(row)},
 		Checkpoint: CheckpointLink{
-			Link:        links.Checkpoint(row),
-			IsOutrun:    links.HasOutrunCheckpoint(row),
-			Missed:      links.MissedCheckpoint(row),
-			BehindTask:  links.BehindTask(row),
-			FrozenBelow: links.FrozenBelow(row),
+			Link:         links.Checkpoint(row),
+			IsOutrun:     links.HasOutrunCheckpoint(row),
+			Missed:       links.MissedCheckpoint(row),
+			BehindTask:   links.BehindTask(row),
+			MayMissFirst: links.MayMissFirstCheckpoint(row),
+			FrozenBelow:  links.FrozenBelow(row),
 		},
 		Commit: CommitLink{
 			Link:         links.Commit(row),

@@ -125,6 +125,14 @@ func BehindTask(row flow.GroupPartition) tristate.Value {
 	return tristate.Unknown
 }
 
+// MayMissFirstCheckpoint reports whether that bug may keep a group from getting a checkpoint unless it consumes again. Its discovery
+// restarts the tasks, and by then the records above its offset may have a newer offset sync.
+func MayMissFirstCheckpoint(row flow.GroupPartition) bool {
+	hasRecordsAbove := row.SourceOffset().OrZero() < row.SourcePartition().OrZero().End.OrZero()
+	awaitsRestart := row.Flow.PossibleReleases().MayLoseSyncsAtRestart() && !row.IsAssignedToCheckpointTask().ValueOr(true)
+	return mayLagBehindLoadedSyncs(row) || awaitsRestart && hasRecordsAbove && row.Checkpoint().Absent()
+}
+
 // mayLagBehindLoadedSyncs reports whether that bug is a possible reason why a group lacks a checkpoint.
 func mayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
 	f, syncs := row.Flow, row.SyncSummary().OrZero()
