@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/gate"
 )
 
 // Each of these drawn estates shows one rule, among whatever else it has.
@@ -226,5 +227,40 @@ func TestSyncIsNotTurnedOnBesideAGroupThatFollowHolds(t *testing.T) {
 	}
 	if screens := h.log.String(); h.newSkips > 0 || shows(screens, `"sync.group.offsets.enabled": "true"`) {
 		t.Errorf("%d new skips:\n%s", h.newSkips, screens)
+	}
+}
+
+// The group passes the first offset sync of the new topic only after its lag, and an offset that is set once is outdated long before.
+func TestGroupThatLagsBehindMovedOffsetSyncsIsFollowed(t *testing.T) {
+	lagging := flows.App{Group: "warehouse", Kind: flows.Running, Topics: []string{"orders"}, Lag: 15 * time.Minute}
+	s := flows.DrawWith(nil, 1)
+	s.Release, s.Apps = "3.9.1", []flows.App{lagging}
+	s.Plantings = []flows.Planting{{Cause: flows.CauseNamed("the offset-syncs topic has moved"), At: s.WarmUp, App: lagging}}
+	dir := t.TempDir()
+	site, err := serve(s, dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer site.Close()
+	site.RunUntil(s.PlantedAt() + 7*time.Minute)
+	args, err := site.Arguments(s.OwnInput())
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := diagnose(site, args)
+	if !shows(first.text, `MM2D-107.*mm2doctor follow \S+ --state-out state\.json --yes`) || shows(first.text, `stop the consumers|offsets\.enabled`) {
+		t.Fatalf("want follow beside group offset sync, and no stop:\n%s", first.text)
+	}
+	h := &healer{follower: follower{site: site, scenario: s, dir: dir}, healing: &healing{}, changed: map[gate.Effect]bool{}}
+	verify, err := h.followScreen(first)
+	if err != nil {
+		t.Fatal(err)
+	}
+	site.RunUntil(s.PlantedAt() + 12*time.Minute)
+	if err := h.setOffsets(h.service, nil); err != nil {
+		t.Fatal(err)
+	}
+	if later := diagnose(site, verify); later.exitCode != 0 || !strings.HasPrefix(later.text, "HEALTHY") {
+		t.Errorf("want HEALTHY five minutes later:\n%s", later.text)
 	}
 }

@@ -240,8 +240,7 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
 	}
 	if rows := lists.Filter(f.GroupPartitions, lacksOldSync); len(rows) > 0 {
-		text := "Set the offsets of these groups, or let them catch up with the first offset sync in " + f.SyncsTopic + " before a failover."
-		return repair.KafkaFix(text+a.wayBackToOldNames(), 0, repair.SetExactOffsetsSteps(f, rows)...)
+		return a.bridgeToFirstSyncFix(rows)
 	}
 	if !a.isProvedUnused() {
 		return repair.KafkaFix("Keep the second topic, because something may still write to it."+a.wayBackToOldNames(), 0)
@@ -253,6 +252,20 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 		Cluster: f.Model.Clusters[a.topic.Cluster],
 		Topic:   a.topic.Topic,
 	})
+}
+
+// bridgeToFirstSyncFix is for groups that MirrorMaker 2 cannot translate yet. An offset that is set once lasts only for a stopped
+// group. Group offset sync may stay on beside follow, since it never lowers an offset, and takes over again by itself.
+func (a abandonedTopic) bridgeToFirstSyncFix(rows []flow.GroupPartition) []repair.Fix {
+	f := a.f
+	rest := " catch up with the first offset sync in " + f.SyncsTopic + " before a failover." + a.wayBackToOldNames()
+	isRunning := func(row flow.GroupPartition) bool { return f.Src.GroupHasMembers(row.Group) && !row.ActiveOnTarget() }
+	if !slices.ContainsFunc(rows, isRunning) {
+		return repair.KafkaFix("Set the offsets of these groups, or let them"+rest, 0, repair.SetExactOffsetsSteps(f, rows)...)
+	}
+	stopped := slices.DeleteFunc(slices.Clone(rows), isRunning)
+	text := "Keep the offsets of running groups current with mm2doctor follow, or let the groups" + rest
+	return []repair.Fix{repair.FollowAfterFix(f, text, repair.SetExactOffsetsSteps(f, stopped)...)}
 }
 
 // wayBackToOldNames returns a further sentence, or "".
