@@ -419,7 +419,10 @@ func missingFlowProblem(src, dst topicIndex, p ClusterPair) snapshot.UnresolvedF
 			"there is no checkpoints topic (ALIAS.checkpoints.internal) and no worker topic (mm2-configs.ALIAS.internal)",
 		Fix: "Check that the two addresses are the source and target of the flow and that MirrorMaker 2 has been started; " +
 			"if you have a configuration file, run: mm2doctor diagnose mm2.properties"}
-	pr.Observed = []snapshot.NameValue{{Name: "checkpoints topics on the target", Value: strings.Join(slices.Sorted(maps.Keys(dst.checkpoints)), ", ")}, {Name: "offset-syncs topics on the source", Value: strings.Join(slices.Sorted(maps.Keys(src.syncs)), ", ")}}
+	pr.Observed = []snapshot.NameValue{
+		{Name: snapshot.CheckpointsOnTarget, Value: commaList(slices.Sorted(maps.Keys(dst.checkpoints)))},
+		{Name: "offset-syncs topics on the source", Value: commaList(slices.Sorted(maps.Keys(src.syncs)))},
+	}
 	known := maps.Clone(dst.configs)
 	for a := range dst.checkpoints {
 		known[a] = true

@@ -101,6 +101,10 @@ const PossibleSources = "possible sources"
 // UnstartedWorker names the value in Observed that is there if a worker has created a storage topic, and no connector yet.
 const UnstartedWorker = "storage topic"
 
+// CheckpointsOnTarget names the value in Observed that lists the source aliases of the target's checkpoints topics. It is there if
+// the topics of two addresses were searched in vain.
+const CheckpointsOnTarget = "checkpoints topics on the target"
+
 // NameValue is a name-value pair, used instead of a map to preserve order.
 type NameValue struct {
 	Name  string `json:"name"`
