@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -44,6 +45,36 @@ func TestFirstStartIsNoStop(t *testing.T) {
 		}
 		if r, _ = Run(seenAgainAfter(t, name, 5*flow.StartupGraceMs), Options{}); r.Summary.Verdict != finding.VerdictBroken {
 			t.Errorf("%s, five minutes later: %s: %s", name, r.Summary.Verdict, r.Summary.Text)
+		}
+	}
+}
+
+// The snapshot is of two addresses, just after the process of MirrorMaker 2 4.4.0 was launched.
+func TestTargetWithoutTopicsIsAnErrorOnlyIfThatLasts(t *testing.T) {
+	read := func() *snapshot.Snapshot {
+		return flows.ReadSnapshot(t, "diagnose/engine/testdata/first-start-no-topics.json.gz")
+	}
+	seenAgain := func(ms int64) func(*snapshot.Snapshot) {
+		return func(s *snapshot.Snapshot) {
+			s.Previous = read()
+			s.StartedAt, s.TakenAt = s.TakenAt+ms, s.TakenAt+ms+100
+		}
+	}
+	for _, c := range []struct {
+		name   string
+		change func(*snapshot.Snapshot)
+		want   finding.Verdict
+	}{
+		{"one snapshot", func(*snapshot.Snapshot) {}, finding.VerdictUnknown},
+		{"59 s later", seenAgain(59_000), finding.VerdictUnknown},
+		{"a minute later", seenAgain(60_000), finding.VerdictBroken},
+		{"checkpoints of another source", func(s *snapshot.Snapshot) { s.UnresolvedFlows[0].Observed[0].Value = "c" }, finding.VerdictBroken},
+		{"swapped addresses", func(s *snapshot.Snapshot) { s.UnresolvedFlows[0].Slug = slugs.SourceTargetExchanged }, finding.VerdictBroken},
+	} {
+		s := read()
+		c.change(s)
+		if r, _ := Run(s, Options{}); r.Summary.Verdict != c.want || r.Findings[0].CodeText != "MM2D-005" {
+			t.Errorf("%s: %s, want %s: %s", c.name, r.Summary.Verdict, c.want, r.Summary.Text)
 		}
 	}
 }

@@ -25,7 +25,15 @@ func findUnresolvedFlow(model *flow.Model, s flow.CheckSubject) check.Problem {
 	if len(model.Snap.UnresolvedFlows) == 0 || findOnlySourceConnector(model, s) != nil {
 		return nil
 	}
-	return unresolvedFlow{stored: model.Snap.UnresolvedFlows[0], asksForSource: asksForSource(model), hasLasted: hasStoodStill(model.Snap)}
+	stored := model.Snap.UnresolvedFlows[0]
+	return unresolvedFlow{stored: stored, asksForSource: asksForSource(model), mayBeStarting: looksLikeFirstStart(stored) && !hasStoodStill(model.Snap)}
+}
+
+// looksLikeFirstStart is the rule of mayBeStarting for two addresses: the target has a worker's first topic, or no checkpoints topic of
+// any flow. A process takes many seconds to create its first topic.
+func looksLikeFirstStart(stored snapshot.UnresolvedFlow) bool {
+	hasNoCheckpoints := slices.Contains(stored.Observed, snapshot.NameValue{Name: snapshot.CheckpointsOnTarget, Value: ""})
+	return hasObserved(stored, snapshot.UnstartedWorker) || stored.Slug == slugs.FlowNotFound && hasNoCheckpoints
 }
 
 // hasStoodStill reports whether no topic has appeared for longer than a start takes. Flows are searched only before the first snapshot.
@@ -55,7 +63,7 @@ func asksForSource(model *flow.Model) bool {
 type unresolvedFlow struct {
 	stored        snapshot.UnresolvedFlow
 	asksForSource bool
-	hasLasted     bool // for longer than a start takes
+	mayBeStarting bool
 }
 
 func (p unresolvedFlow) Finding() *finding.Finding {
@@ -69,11 +77,13 @@ func (p unresolvedFlow) Finding() *finding.Finding {
 	if p.asksForSource {
 		fd.Severity, fd.Kind, fd.Title = finding.Warning, finding.KindQuestion, "Several flows lead to the target"
 	}
+	if p.mayBeStarting {
+		fd.Kind = finding.KindTransient
+	}
 	if hasObserved(p.stored, snapshot.UnstartedWorker) {
 		fd.Title = finding.TitleOfUnstartedWorker
-		if !p.hasLasted {
-			fd.Kind = finding.KindTransient
-		}
+	} else if p.mayBeStarting {
+		fd.Cause += ". Either MirrorMaker 2 has never run this flow, or it is still starting. Run again with --observe 1m to find out which"
 	}
 	return fd
 }
