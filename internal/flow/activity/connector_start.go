@@ -16,6 +16,17 @@ func IsBeingEnabled(f *flow.Flow) bool {
 	return f.Tasks.Known() && !isRunning || f.ConnectorJustStarted(flow.SourceConnectorClass)
 }
 
+// MayBeApplyingFile reports whether a dedicated MirrorMaker 2 is in a clean restart, and still has time to store the settings of its
+// file. Until its leader does that, the config topic has those of the previous run, and the connectors start with them.
+func MayBeApplyingFile(f *flow.Flow) bool {
+	isNew := func(class string) bool {
+		_, isRunning := f.ConnectorStartTime(class)
+		return isRunning && f.ConnectorJustStarted(class)
+	}
+	hasJustStarted := isNew(flow.SourceConnectorClass) && isNew(flow.CheckpointConnectorClass)
+	return f.Mode == mm2.ModeDedicated && (hasJustShutDown(f) || hasJustStarted)
+}
+
 // EnablingUnknownReason returns the failed read that leaves IsBeingEnabled open, or nil if a known fact decides it.
 func EnablingUnknownReason(f *flow.Flow) *snapshot.UnknownReason {
 	file, running := f.Settings().Configured, f.Settings().Running

@@ -33,7 +33,8 @@ func wereBothConfigsRequested(_ *flow.Model, s flow.CheckSubject) bool {
 }
 
 // findConfigDrift reports running settings that differ from the file. It ignores the first minute after a start,
-// because the previously stored configuration runs until the leader submits the new one.
+// because the previously stored configuration runs until the leader submits the new one. A difference in topic names
+// is reported even then, as pending, because it explains why the topics of the file are missing.
 func findConfigDrift(f *flow.Flow) check.Problem {
 	diffs := settingDiffs(f)
 	if !f.RunningConfig.Known() || len(diffs) == 0 {
@@ -45,10 +46,14 @@ func findConfigDrift(f *flow.Flow) check.Problem {
 		_, isStale := repair.StaleFileAdvice(f)
 		justStarted = !isStale
 	}
-	if justStarted && !hasSubmittedFile(f, diffs, start) || activity.IsBeingEnabled(f) {
+	isSubmitted := isRunning && hasSubmittedFile(f, diffs, start)
+	mayOutlastRestart := drift.MayDifferByHost(diffs[0].key) || slices.ContainsFunc(diffs, settingDiff.disablesCheckpoints)
+	isPending := activity.MayBeApplyingFile(f) && !isSubmitted && !mayOutlastRestart
+	explainsMissingTopics := isPending && slices.ContainsFunc(diffs, settingDiff.namesTopics)
+	if justStarted && !isSubmitted && !explainsMissingTopics || activity.IsBeingEnabled(f) {
 		return nil
 	}
-	return driftedConfig{flow: f, diffs: diffs}
+	return driftedConfig{flow: f, diffs: diffs, isPending: isPending}
 }
 
 // earliestStart returns since when the flow has run. One connector alone also starts when it moves to another worker.
@@ -77,6 +82,8 @@ func (d settingDiff) disablesCheckpoints() bool {
 	return d.key == mm2.KeyEmitCheckpointsEnabled && strings.EqualFold(strings.TrimSpace(d.file.Value), "false")
 }
 
+func (d settingDiff) namesTopics() bool { return slices.Contains(TopicNamingKeys, d.key) }
+
 var bothConnectors = flow.SourceAndCheckpointConnectors
 
 // TopicNamingKeys lists the settings that determine the names or the location of a flow's topics.
@@ -88,8 +95,9 @@ func rollingRestartKeepsConfig(v mm2.Version) bool { return v.IsZero() || v.Befo
 
 // driftedConfig lists the settings whose running value is not that of the file.
 type driftedConfig struct {
-	flow  *flow.Flow
-	diffs []settingDiff
+	flow      *flow.Flow
+	diffs     []settingDiff
+	isPending bool // the restart that is under way may end the difference
 }
 
 func (p driftedConfig) Finding() *finding.Finding {
@@ -113,7 +121,13 @@ func (p driftedConfig) Finding() *finding.Finding {
 	}
 	fd.Cause = "these settings differ between the configuration file and the running MirrorMaker 2: " +
 		flow.JoinTruncated(keys, 5)
-	if slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(TopicNamingKeys, key) }) {
+	if p.isPending {
+		fd.Kind, fd.Title = finding.KindTransient, "MirrorMaker 2 may be restarting, and has not applied the file yet"
+		fd.Cause += ". It has just shut down or started, and its leader applies the file at the end of a start"
+		fd.Consequence = "These settings are not in effect yet."
+		return fd
+	}
+	if slices.ContainsFunc(p.diffs, settingDiff.namesTopics) {
 		fd.Consequence = "Some settings in the file are not in effect. mm2doctor looked for the topic names that " +
 			"follow from the file, but the running configuration uses other names. Topics reported as missing may " +
 			"well exist. Put the running settings in the file and diagnose again."
@@ -199,6 +213,10 @@ func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 func (p driftedConfig) Fixes(check.MergedFinding) []repair.Fix {
 	if advice, isStale := repair.StaleFileAdvice(p.flow); isStale {
 		return repair.MM2Fix(advice, 0)
+	}
+	if p.isPending {
+		text := "If the file is correct, let the restart finish, or start MirrorMaker 2 if it was only stopped."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow))
 	}
 	switch repair.DeploymentMode(p.flow) {
 	case mm2.ModeConnect, mm2.ModeMSKConnect:
