@@ -265,12 +265,20 @@ func errorKeys(r *finding.Report) map[string]bool {
 		isOverdue := f.Severity == finding.Warning && (f.Code == codes.CheckpointBehind || f.Code == codes.OffsetSyncStale)
 		if f.Severity == finding.Error || isOverdue {
 			out[f.ID+" "+f.Flow] = true
+			if isOfFirstStart(f) && !f.IsInconclusive() {
+				out[f.ID+" "+f.Flow+" overdue"] = true // a start that has missed its deadline keeps its finding
+			}
 			for _, s := range f.Subjects {
 				out[fmt.Sprint(f.ID, " ", f.Flow, " ", s.Group, " ", s.Topic)] = true
 			}
 		}
 	}
 	return out
+}
+
+// isOfFirstStart reports whether a finding is one that MirrorMaker 2 causes until it has started its connectors for the first time.
+func isOfFirstStart(f finding.Finding) bool {
+	return f.Code == codes.FlowNotFound || f.Title == finding.TitleOfUnstartedWorker
 }
 
 func isSubset(a, b map[string]bool) bool {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -75,11 +76,19 @@ func (s *Series) add(r *Result) (*Result, error) {
 		s.startOver(readable)
 		s.readableSince = r.Snapshot.TakenAt
 	}
+	if hasFoundNoFlow(r.Snapshot) {
+		return s.compareWithBaselines(r)
+	}
 	if len(readable) == 0 {
 		return r, nil
 	}
 	s.last = &Result{r.Report, r.Snapshot.WithoutPrevious()}
 	return s.compareWithBaselines(r)
+}
+
+// hasFoundNoFlow reports whether the search for flows has failed, as it does until MirrorMaker 2 has started for the first time.
+func hasFoundNoFlow(snap *snapshot.Snapshot) bool {
+	return len(snap.Flows) == 0 && len(snap.UnresolvedFlows) > 0
 }
 
 func (s *Series) startOver(readable []string) {
@@ -117,6 +126,9 @@ func (b *baseline) compare(o *Options, r *Result) (*Result, error) {
 		}
 	}
 	b.snapshot, b.successor, b.deadlineMs = now, nil, 0
+	if slices.ContainsFunc(r.Report.Findings, isOfFirstStart) { // a start takes its time, however short the intervals are
+		b.deadlineMs = activity.MaxTransientStateMs
+	}
 	for _, f := range flow.NewModel(now).Flows {
 		b.deadlineMs = max(b.deadlineMs, b.deadlineOf(f))
 	}

@@ -82,3 +82,28 @@ func TestSeriesWaitsForSlowGroupDiscovery(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestSeriesReportsFirstStartThatLasts(t *testing.T) {
+	for _, file := range []string{
+		"diagnose/engine/testdata/first-start-no-topics.json.gz",
+		"fixtures/recorded/snapshots/lived-in/first-start-two-addresses.json.gz",
+		"fixtures/recorded/snapshots/lived-in/first-start-storage-topic.json.gz",
+		"fixtures/recorded/snapshots/lived-in/first-start-worker-joined.json.gz",
+	} {
+		s := NewSeries(Options{}, new(lag.History))
+		var got []finding.Verdict
+		for _, seconds := range []int64{0, 30, 300, 330} {
+			snap := flows.ReadSnapshot(t, file)
+			report, _ := engine.Run(snap, engine.Options{})
+			snap.StartedAt, snap.TakenAt = snap.StartedAt+seconds*1000, snap.TakenAt+seconds*1000
+			result, err := s.add(&Result{report, snap})
+			if err != nil {
+				t.Fatal(err)
+			}
+			got = append(got, result.Report.Summary.Verdict)
+		}
+		if want := []finding.Verdict{finding.VerdictUnknown, finding.VerdictUnknown, finding.VerdictBroken, finding.VerdictBroken}; !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", file, got, want)
+		}
+	}
+}

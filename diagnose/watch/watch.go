@@ -151,8 +151,12 @@ func (w *Watcher) openSessionIfNeeded(ctx context.Context) error {
 	if hasChanged {
 		w.logReload(s)
 	}
+	// A session without flows is replaced in each round, and only the series knows for how long they have been missing.
+	if w.session == nil || hasChanged || w.session.FirstUnresolvedFlow() == nil {
+		w.series = diagnose.NewSeries(w.config.Diagnose, &w.lagHistory)
+	}
 	w.closeSession()
-	w.session, w.series = s, diagnose.NewSeries(w.config.Diagnose, &w.lagHistory)
+	w.session = s
 	w.startBeside(ctx)
 	s.Request.AllReplicatedTopics = true
 	s.ReadIncrementally()
