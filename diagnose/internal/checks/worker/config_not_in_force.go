@@ -215,7 +215,7 @@ func (p driftedConfig) Fixes(check.MergedFinding) []repair.Fix {
 		return repair.MM2Fix(advice, 0)
 	}
 	if p.isPending {
-		text := "If the file is correct, let the restart finish, or start MirrorMaker 2 if it was only stopped."
+		text := "If the file is correct, let the restart finish."
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow))
 	}
 	switch repair.DeploymentMode(p.flow) {
