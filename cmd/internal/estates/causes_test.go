@@ -19,7 +19,7 @@ func TestScreenFitsTheEvidence(t *testing.T) {
 	}{
 		{"a replaced worker is named under read_committed", 710055, 1, "", `UNASSIGNED.* Fix Wait for up to`, `may have stopped`},
 		{"lost converters are set before anything is deleted", 710002, 2, "", `MM2D-210.* Fix Set converters`, `destroys data`},
-		{"a moved offset-syncs topic is not deleted", 710002, 2, "", `Fix Set the offsets of these groups`, `backfill-check, warehouse`},
+		{"a moved offset-syncs topic is not deleted", 710002, 2, "", `Fix Keep the offsets of running groups current`, `backfill-check, warehouse`},
 		{"a lost policy is set again, and nothing is deleted", 710016, 2, "", `MM2D-209.*IdentityReplicationPolicy"`, `destroys data`},
 		{"a policy that has just changed has its step", 710016, 0, flows.TwoAddresses,
 			`only if the change of the connectors is complete\. Give the checkpoint connector`, `in a minute`},

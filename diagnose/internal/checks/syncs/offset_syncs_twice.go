@@ -255,7 +255,7 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 }
 
 // bridgeToFirstSyncFix is for groups that MirrorMaker 2 cannot translate yet. An offset that is set once lasts only for a stopped
-// group. Group offset sync may stay on beside follow, since it never lowers an offset, and takes over again by itself.
+// group. Group offset sync may stay on beside follow, since it leaves a higher offset alone, and takes over again by itself.
 func (a abandonedTopic) bridgeToFirstSyncFix(rows []flow.GroupPartition) []repair.Fix {
 	f := a.f
 	rest := " catch up with the first offset sync in " + f.SyncsTopic + " before a failover." + a.wayBackToOldNames()
