@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
@@ -17,13 +18,18 @@ func joinCharts(root string, files []loader.File) (joined []loader.File) {
 	var charts []string
 	for _, f := range files {
 		switch chart := chartOf(root, f.Name); {
-		case chart == "":
+		case chart == "", hasNoFlow(f):
 			joined = append(joined, f)
 		case !slices.Contains(charts, chart):
 			charts, joined = append(charts, chart), append(joined, loader.Unrendered(chart))
 		}
 	}
 	return joined
+}
+
+// hasNoFlow reports whether a file is a worker's, or only mentions MirrorMaker 2, as the chart of an operator does.
+func hasNoFlow(f loader.File) bool {
+	return f.Extract == nil && (loader.IsConnectWorkerConfig(f.Bytes) || lint.IsParsableNonMM2File(f.Bytes))
 }
 
 // chartOf returns the Chart.yaml of the outermost chart under root that has the file among its templates or values, or "".
