@@ -80,6 +80,7 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	var out *layout.FieldWriter
 	var form statusForm
 	for _, form = range statusForms {
+		form.defersSteps = form.defersSteps && !isOnlyStateFileLeft(s.WayBack)
 		out = layout.NewFieldWriter(o.Screen)
 		out.Headline(word, style, text)
 		if err := form.write(out, s, o); err != nil {

@@ -69,6 +69,13 @@ func dueStep(way *cutover.WayBack) int {
 	return slices.IndexFunc(way.Steps, func(s cutover.Step) bool { return s.State == history.StepToDo })
 }
 
+// isOnlyStateFileLeft reports whether the due step is followed only by the one that starts watch. That command needs no more room than
+// the advice to run status again.
+func isOnlyStateFileLeft(way *cutover.WayBack) bool {
+	due := dueStep(way)
+	return due >= 0 && due+2 == len(way.Steps) && way.Steps[due+1].Kind == history.StepKeepState
+}
+
 // goal names a step after the first in one sentence.
 func (w wayBackWriter) goal(kind history.StepKind) string {
 	switch kind {

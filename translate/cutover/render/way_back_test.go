@@ -62,3 +62,16 @@ func TestGroupThatMustCatchUpIsNotHealthy(t *testing.T) {
 		t.Errorf("%s: %s", word, describeTask(&s.Tasks[0], Options{}))
 	}
 }
+
+func TestCrowdedScreenStillHasTheCommandThatStartsWatch(t *testing.T) {
+	const watch = "mm2doctor watch --state-out state.json"
+	s := &cutover.Status{IsLive: true, Waves: 1, Notes: []string{strings.Repeat("a long note ", 300)}}
+	s.WayBack = &cutover.WayBack{Home: "a", Standby: "b", Steps: []cutover.Step{
+		{Kind: history.StepRestoreFlow, State: history.StepToDo, Fix: someFix},
+		{Kind: history.StepKeepState, State: history.StepToDo, Command: watch},
+	}}
+	var out strings.Builder
+	if err := WriteStatus(&out, s, Options{}); err != nil || !strings.Contains(out.String(), watch) || strings.Contains(out.String(), "run this again") {
+		t.Errorf("%v\n%s", err, &out)
+	}
+}
